@@ -2,9 +2,7 @@ package io.levee.activemq;
 
 import io.levee.activemq.admin.MonitorAddress;
 import io.levee.activemq.host.BadProperty;
-import io.levee.activemq.host.ByteSize;
-import io.levee.activemq.host.Choice;
-import io.levee.activemq.host.Millis;
+import io.levee.activemq.host.PropertyText;
 import io.levee.activemq.lifecycle.OtherBroker;
 import io.levee.activemq.limit.QuotaRule;
 import io.levee.activemq.limit.TransactionLimits;
@@ -182,7 +180,7 @@ abstract class AdapterSettings extends ArchiveSettings {
    * refused, while acknowledgements still work.
    */
   public void setDiskReserve(String size) {
-    long bytes = ByteSize.parse("diskReserve", size);
+    long bytes = PropertyText.bytes("diskReserve", size);
     options = BadProperty.check("diskReserve", () -> options.withDiskReserveBytes(bytes));
   }
 
@@ -210,7 +208,7 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   /** How much commit log is written between two checkpoints. A segment is half of it. */
   public void setWriteBufferSize(String size) {
-    long bytes = ByteSize.parse("writeBufferSize", size);
+    long bytes = PropertyText.bytes("writeBufferSize", size);
     options = BadProperty.check("writeBufferSize", () -> options.withWriteBufferBytes(bytes));
   }
 
@@ -219,7 +217,7 @@ abstract class AdapterSettings extends ArchiveSettings {
    * are copied into LevelDB, which compresses them.
    */
   public void setLogValueSize(String size) {
-    long bytes = ByteSize.parse("logValueSize", size);
+    long bytes = PropertyText.bytes("logValueSize", size);
     options =
         BadProperty.check(
             "logValueSize",
@@ -245,7 +243,7 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   /** How much the scrubber reads per second, at least {@code 64kb}. Default: {@code 4mb}. */
   public void setScrubRate(String size) {
-    long bytes = ByteSize.parse("scrubRate", size);
+    long bytes = PropertyText.bytes("scrubRate", size);
     if (bytes < ScrubOptions.MIN_BYTES_PER_SECOND || bytes > ScrubOptions.MAX_BYTES_PER_SECOND) {
       throw BadProperty.of("scrubRate must be between 64kb and 1tb, not " + size);
     }
@@ -277,7 +275,7 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   /** Sets the size of the index's read cache. */
   public void setBlockCacheSize(String size) {
-    long bytes = ByteSize.parse("blockCacheSize", size);
+    long bytes = PropertyText.bytes("blockCacheSize", size);
     options = BadProperty.check("blockCacheSize", () -> options.withBlockCacheBytes(bytes));
   }
 
@@ -286,13 +284,13 @@ abstract class AdapterSettings extends ArchiveSettings {
    * read in chunks.
    */
   public void setInlineLimit(String size) {
-    int bytes = (int) Math.min(Integer.MAX_VALUE, ByteSize.parse("inlineLimit", size));
+    int bytes = (int) Math.min(Integer.MAX_VALUE, PropertyText.bytes("inlineLimit", size));
     options = BadProperty.check("inlineLimit", () -> options.withInlineBytes(bytes));
   }
 
   /** Sets the size of the largest message body. The send of a larger one is refused. */
   public void setMaxMessageSize(String size) {
-    maxMessageBytes = ByteSize.parse("maxMessageSize", size);
+    maxMessageBytes = PropertyText.bytes("maxMessageSize", size);
     options = BadProperty.check("maxMessageSize", () -> options.withMaxBodyBytes(maxMessageBytes));
   }
 
@@ -302,7 +300,7 @@ abstract class AdapterSettings extends ArchiveSettings {
    * and an acknowledgement 128. A larger transaction is rolled back, and its client is told why.
    */
   public void setMaxTransactionSize(String size) {
-    long bytes = ByteSize.parse("maxTransactionSize", size);
+    long bytes = PropertyText.bytes("maxTransactionSize", size);
     if (bytes < MIN_TRANSACTION_BYTES || bytes > MAX_TRANSACTION_BYTES) {
       throw BadProperty.of("maxTransactionSize must be between 8mb and 512mb, not " + size);
     }
@@ -317,7 +315,7 @@ abstract class AdapterSettings extends ArchiveSettings {
    */
   @Override
   public void setInDoubtAtStart(String outcome) {
-    inDoubt = Choice.parse(InDoubt.class, "inDoubtAtStart", outcome);
+    inDoubt = PropertyText.choice(InDoubt.class, "inDoubtAtStart", outcome);
   }
 
   /**
@@ -325,7 +323,7 @@ abstract class AdapterSettings extends ArchiveSettings {
    * the default, this broker takes it over with a warning. With {@code refuse}, it does not start.
    */
   public void setOtherBroker(String choice) {
-    otherBroker = Choice.parse(OtherBroker.class, "otherBroker", choice);
+    otherBroker = PropertyText.choice(OtherBroker.class, "otherBroker", choice);
   }
 
   /**
@@ -395,11 +393,11 @@ abstract class AdapterSettings extends ArchiveSettings {
   // For DurationBeanInfo.
 
   void scrubIntervalMillisFromXml(Object value) {
-    setScrubIntervalMillis(Millis.parse("scrubIntervalMillis", value));
+    setScrubIntervalMillis(PropertyText.millis("scrubIntervalMillis", value));
   }
 
   void lockKeepAlivePeriodFromXml(Object value) {
-    setLockKeepAlivePeriod(Millis.parse("lockKeepAlivePeriod", value));
+    setLockKeepAlivePeriod(PropertyText.millis("lockKeepAlivePeriod", value));
   }
 
   Object lockKeepAlivePeriodToXml() {

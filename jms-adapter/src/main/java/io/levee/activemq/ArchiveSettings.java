@@ -2,8 +2,7 @@ package io.levee.activemq;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.host.BadProperty;
-import io.levee.activemq.host.ByteSize;
-import io.levee.activemq.host.Millis;
+import io.levee.activemq.host.PropertyText;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.leveldb.edit.ArchiveHint;
@@ -68,7 +67,7 @@ abstract class ArchiveSettings extends ReplicationSettings {
    * last state that can be restored always stays. Default: 0, for no limit.
    */
   public void setArchiveLimit(String size) {
-    long bytes = ByteSize.parse("archiveLimit", size);
+    long bytes = PropertyText.bytes("archiveLimit", size);
     change("archiveLimit", options -> options.withMaxBytes(bytes));
   }
 
@@ -77,7 +76,7 @@ abstract class ArchiveSettings extends ReplicationSettings {
    * {@code 1mb}. Beyond it the archive gets a gap. Default: {@code 1gb}.
    */
   public void setArchiveBacklog(String size) {
-    long bytes = ByteSize.parse("archiveBacklog", size);
+    long bytes = PropertyText.bytes("archiveBacklog", size);
     change("archiveBacklog", options -> options.withMaxBacklogBytes(bytes));
   }
 
@@ -212,6 +211,6 @@ abstract class ArchiveSettings extends ReplicationSettings {
   // For DurationBeanInfo.
 
   void archiveRetentionMillisFromXml(Object value) {
-    setArchiveRetentionMillis(Millis.parse("archiveRetentionMillis", value));
+    setArchiveRetentionMillis(PropertyText.millis("archiveRetentionMillis", value));
   }
 }

@@ -3,8 +3,8 @@ package io.levee.activemq;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.host.ActiveMqVersion;
 import io.levee.activemq.host.BadProperty;
-import io.levee.activemq.host.Millis;
 import io.levee.activemq.host.MixedVersions;
+import io.levee.activemq.host.PropertyText;
 import java.io.IOException;
 import java.util.Locale;
 import org.apache.activemq.broker.LockableServiceSupport;
@@ -77,7 +77,7 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
 
   /** For DurationBeanInfo. */
   void databaseLockedWaitDelayFromXml(Object value) throws IOException {
-    getLocker().setLockAcquireSleepInterval(Millis.parse("databaseLockedWaitDelay", value));
+    getLocker().setLockAcquireSleepInterval(PropertyText.millis("databaseLockedWaitDelay", value));
   }
 
   /** Always refuses: the factory may encrypt or relocate KahaDB's files. */

@@ -1,7 +1,7 @@
 package io.levee.activemq;
 
 import io.levee.activemq.access.BrokerLock;
-import io.levee.activemq.host.Millis;
+import io.levee.activemq.host.PropertyText;
 import io.levee.activemq.lifecycle.JvmShutdown;
 import java.io.File;
 import java.io.IOException;
@@ -123,7 +123,7 @@ public class LeveeFileLocker extends SharedFileLocker {
   // For DurationBeanInfo.
 
   void lockAcquireSleepIntervalFromXml(Object value) {
-    setLockAcquireSleepInterval(Millis.parse("lockAcquireSleepInterval", value));
+    setLockAcquireSleepInterval(PropertyText.millis("lockAcquireSleepInterval", value));
   }
 
   Object lockAcquireSleepIntervalToXml() {

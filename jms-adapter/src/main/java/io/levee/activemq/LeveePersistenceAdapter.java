@@ -21,7 +21,6 @@ import io.levee.activemq.lifecycle.ReplicationRules;
 import io.levee.activemq.lifecycle.StartSettings;
 import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.lifecycle.StoreOpening;
-import io.levee.activemq.lifecycle.TemporaryStorageSetup;
 import io.levee.activemq.limit.TemporaryLists;
 import io.levee.activemq.limit.UsageWatch;
 import io.levee.activemq.migration.FormerLimits;
@@ -334,7 +333,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     if (brokerService != null && brokerService.getRegionBroker() instanceof RegionBroker region) {
       PrivateMembers.raiseSequence(region, getLastMessageBrokerSequenceId());
     }
-    TemporaryStorageSetup.start(temporary, this, brokerService, options().diskReserveBytes());
+    temporary.startFor(this, brokerService, options().diskReserveBytes());
     if (brokerService != null) {
       BrokerEditor.install(brokerService, handle, this::newJobSchedulers);
       handle.quotas().install(brokerService, quotaRules());

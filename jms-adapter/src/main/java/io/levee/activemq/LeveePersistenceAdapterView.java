@@ -2,7 +2,7 @@ package io.levee.activemq;
 
 import io.levee.activemq.admin.BackupControl;
 import io.levee.activemq.admin.BranchControl;
-import io.levee.activemq.admin.QuotaTable;
+import io.levee.activemq.admin.OpenData;
 import io.levee.activemq.admin.StoreMetricsReader;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.store.ArchiveStatus;
@@ -20,7 +20,7 @@ import javax.management.openmbean.TabularData;
 
 /** The management view of the adapter. */
 final class LeveePersistenceAdapterView extends StoreMetricsReader
-    implements LeveePersistenceAdapterViewMBean, ScrubView, ArchiveView {
+    implements LeveePersistenceAdapterViewMBean, ScrubView {
 
   private final LeveePersistenceAdapter adapter;
   private final BranchControl branches;
@@ -51,7 +51,7 @@ final class LeveePersistenceAdapterView extends StoreMetricsReader
 
   @Override
   public TabularData getStoreQuotas() throws Exception {
-    return QuotaTable.of(handle.quotas().uses());
+    return OpenData.quotas(handle.quotas().uses());
   }
 
   @Override
@@ -102,8 +102,38 @@ final class LeveePersistenceAdapterView extends StoreMetricsReader
   }
 
   @Override
-  public Optional<ArchiveStatus> archiveStatus() {
-    return adapter.archiveStatus();
+  public long getArchivedCommit() {
+    return adapter.archiveStatus().map(ArchiveStatus::archivedCommit).orElse(0L);
+  }
+
+  @Override
+  public long getArchiveLagMillis() {
+    return adapter.archiveStatus().map(ArchiveStatus::lagMillis).orElse(0L);
+  }
+
+  @Override
+  public long getArchiveLagCommits() {
+    return adapter.archiveStatus().map(ArchiveStatus::lagCommits).orElse(0L);
+  }
+
+  @Override
+  public long getArchiveBacklogBytes() {
+    return adapter.archiveStatus().map(ArchiveStatus::backlogBytes).orElse(0L);
+  }
+
+  @Override
+  public long getArchiveGaps() {
+    return adapter.archiveStatus().map(ArchiveStatus::gaps).orElse(0L);
+  }
+
+  @Override
+  public boolean isArchiveRestorable() {
+    return adapter.archiveStatus().map(ArchiveStatus::restorable).orElse(false);
+  }
+
+  @Override
+  public String getArchiveError() {
+    return adapter.archiveStatus().map(ArchiveStatus::error).orElse("");
   }
 
   @Override

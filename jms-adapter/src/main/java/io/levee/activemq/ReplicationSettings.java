@@ -1,6 +1,6 @@
 package io.levee.activemq;
 
-import io.levee.activemq.host.Millis;
+import io.levee.activemq.host.PropertyText;
 import io.levee.activemq.lifecycle.ReplicationProperties;
 
 /**
@@ -102,14 +102,14 @@ abstract class ReplicationSettings extends KahaDbAttributes {
   // For DurationBeanInfo.
 
   void electionTimeoutMillisFromXml(Object value) {
-    setElectionTimeoutMillis(Millis.parse("electionTimeoutMillis", value));
+    setElectionTimeoutMillis(PropertyText.millis("electionTimeoutMillis", value));
   }
 
   void clientInactivityTimeoutMillisFromXml(Object value) {
-    setClientInactivityTimeoutMillis(Millis.parse("clientInactivityTimeoutMillis", value));
+    setClientInactivityTimeoutMillis(PropertyText.millis("clientInactivityTimeoutMillis", value));
   }
 
   void stallTimeoutMillisFromXml(Object value) {
-    setStallTimeoutMillis(Millis.parse("stallTimeoutMillis", value));
+    setStallTimeoutMillis(PropertyText.millis("stallTimeoutMillis", value));
   }
 }

@@ -1,6 +1,6 @@
 package io.levee.activemq;
 
-import io.levee.activemq.host.ByteSize;
+import io.levee.activemq.host.PropertyText;
 import io.levee.activemq.limit.QuotaRule;
 
 /**
@@ -33,7 +33,7 @@ public final class StoreQuota {
 
   /** Sets the limit, in bytes or with a unit, as in {@code 512mb} or {@code 2gb}. */
   public void setLimit(String size) {
-    limitBytes = ByteSize.parse("limit", size);
+    limitBytes = PropertyText.bytes("limit", size);
   }
 
   /** Sets whether each destination has the whole limit to itself. By default they share it. */

@@ -1,16 +1,23 @@
 package io.levee.activemq;
 
 import io.levee.activemq.fanout.FanOutFilter;
-import io.levee.activemq.host.Millis;
+import io.levee.activemq.host.PropertyText;
 import io.levee.activemq.logtopic.AppendLimits;
+import io.levee.activemq.logtopic.LogPolicies;
 import io.levee.activemq.logtopic.ReplayBroker;
 import io.levee.activemq.logtopic.StoredTopicLog;
+import io.levee.store.Bytes;
+import io.levee.store.topic.TopicOptions;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.filter.DestinationMap;
 import org.apache.activemq.store.PersistenceAdapter;
 
 /**
@@ -104,6 +111,35 @@ public final class TopicLogPlugin implements BrokerPlugin {
   // For DurationBeanInfo.
 
   void reconnectMillisFromXml(Object value) {
-    setReconnectMillis(Millis.parse("reconnectMillis", value));
+    setReconnectMillis(PropertyText.millis("reconnectMillis", value));
+  }
+
+  /** Finds the {@link TopicLogPolicy} that matches a topic most closely. */
+  private static final class TopicLogPolicyMap implements LogPolicies {
+
+    private final DestinationMap policies = new DestinationMap();
+
+    TopicLogPolicyMap(List<TopicLogPolicy> all) {
+      all.forEach(policy -> policies.put(policy.getDestination(), policy));
+    }
+
+    @Override
+    public boolean covers(ActiveMQDestination topic) {
+      return policy(topic) != null;
+    }
+
+    @Override
+    public TopicOptions options(ActiveMQDestination topic) {
+      return policy(topic).options();
+    }
+
+    @Override
+    public Optional<Bytes> key(Message message) throws IOException {
+      return policy(message.getDestination()).key(message);
+    }
+
+    private TopicLogPolicy policy(ActiveMQDestination topic) {
+      return (TopicLogPolicy) policies.chooseValue(topic);
+    }
   }
 }

@@ -1,8 +1,7 @@
 package io.levee.activemq;
 
 import io.levee.activemq.host.BadProperty;
-import io.levee.activemq.host.ByteSize;
-import io.levee.activemq.host.Millis;
+import io.levee.activemq.host.PropertyText;
 import io.levee.store.Bytes;
 import io.levee.store.topic.Compaction;
 import io.levee.store.topic.TopicOptions;
@@ -49,7 +48,7 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
    * 2gb}. A message or transaction that exceeds it by itself is refused.
    */
   public void setRetainBytes(String size) {
-    long bytes = ByteSize.parse("retainBytes", size);
+    long bytes = PropertyText.bytes("retainBytes", size);
     options = BadProperty.check("retainBytes", () -> options.retainingBytes(bytes));
   }
 
@@ -114,14 +113,14 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
   // For DurationBeanInfo.
 
   void retainMillisFromXml(Object value) {
-    setRetainMillis(Millis.parse("retainMillis", value));
+    setRetainMillis(PropertyText.millis("retainMillis", value));
   }
 
   void compactLagMillisFromXml(Object value) {
-    setCompactLagMillis(Millis.parse("compactLagMillis", value));
+    setCompactLagMillis(PropertyText.millis("compactLagMillis", value));
   }
 
   void tombstoneMillisFromXml(Object value) {
-    setTombstoneMillis(Millis.parse("tombstoneMillis", value));
+    setTombstoneMillis(PropertyText.millis("tombstoneMillis", value));
   }
 }

@@ -40,33 +40,29 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a broker, and who embeds one, relies on from the adapter as a whole. */
-final class LifeCycleContractTest {
+final class LifeCycleContractTest extends AdapterCase {
 
   @TempDir private Path directory;
 
   @Test
   void deletingAllMessagesBeforeTheStartDeletesAtTheNextStartAndOnlyThen() throws Exception {
-    try (StartedAdapter started = new StartedAdapter(directory)) {
-      sendAll(started.queue("orders"), 1, 3);
-      started.adapter().stop();
-      started.adapter().deleteAllMessages();
-      started.adapter().start();
-      assertThat(started.adapter().getDestinations()).isEmpty();
-      sendAll(started.queue("orders"), 4, 5);
-      started.restart();
-      assertThat(started.queue("orders").getMessageCount()).isEqualTo(2);
-    }
+    sendAll(started.queue("orders"), 1, 3);
+    started.adapter().stop();
+    started.adapter().deleteAllMessages();
+    started.adapter().start();
+    assertThat(started.adapter().getDestinations()).isEmpty();
+    sendAll(started.queue("orders"), 4, 5);
+    started.restart();
+    assertThat(started.queue("orders").getMessageCount()).isEqualTo(2);
   }
 
   @Test
   void deletingAllMessagesOfARunningStoreKeepsItUsable() throws Exception {
-    try (StartedAdapter started = new StartedAdapter(directory)) {
-      MessageStore queue = sendAll(started.queue("orders"), 1, 3);
-      started.adapter().deleteAllMessages();
-      assertThat(queue.getMessageCount()).isZero();
-      sendAll(queue, 4, 4);
-      assertThat(queue.getMessageCount()).isEqualTo(1);
-    }
+    MessageStore queue = sendAll(started.queue("orders"), 1, 3);
+    started.adapter().deleteAllMessages();
+    assertThat(queue.getMessageCount()).isZero();
+    sendAll(queue, 4, 4);
+    assertThat(queue.getMessageCount()).isEqualTo(1);
   }
 
   @Test
@@ -122,58 +118,48 @@ final class LifeCycleContractTest {
 
   @Test
   void anAdapterCanBeStartedAgain() throws Exception {
-    try (StartedAdapter started = new StartedAdapter(directory)) {
-      sendAll(started.queue("orders"), 1, 2);
-      started.restart();
-      assertThat(started.adapter().getDestinations()).containsExactly(new ActiveMQQueue("orders"));
-      assertThat(started.queue("orders").getMessageCount()).isEqualTo(2);
-    }
+    sendAll(started.queue("orders"), 1, 2);
+    started.restart();
+    assertThat(started.adapter().getDestinations()).containsExactly(new ActiveMQQueue("orders"));
+    assertThat(started.queue("orders").getMessageCount()).isEqualTo(2);
   }
 
   @Test
   void theSameStoreIsGivenForTheSameDestination() throws Exception {
-    try (StartedAdapter started = new StartedAdapter(directory)) {
-      assertThat(started.queue("same")).isSameAs(started.queue("same"));
-      assertThat(started.topic("same")).isSameAs(started.topic("same"));
-      assertThat(started.adapter().getDestinations())
-          .containsExactlyInAnyOrder(new ActiveMQQueue("same"), new ActiveMQTopic("same"));
-    }
+    assertThat(started.queue("same")).isSameAs(started.queue("same"));
+    assertThat(started.topic("same")).isSameAs(started.topic("same"));
+    assertThat(started.adapter().getDestinations())
+        .containsExactlyInAnyOrder(new ActiveMQQueue("same"), new ActiveMQTopic("same"));
   }
 
   @Test
   void aTopicWithASubscriptionAndNoMessageIsListedAfterARestart() throws Exception {
-    try (StartedAdapter started = new StartedAdapter(directory)) {
-      started.topic("prices").addSubscription(new SubscriptionInfo("client", "a"), false);
-      started.restart();
-      assertThat(started.adapter().getDestinations()).containsExactly(new ActiveMQTopic("prices"));
-    }
+    started.topic("prices").addSubscription(new SubscriptionInfo("client", "a"), false);
+    started.restart();
+    assertThat(started.adapter().getDestinations()).containsExactly(new ActiveMQTopic("prices"));
   }
 
   @Test
   void aRemovedDestinationIsGoneForGood() throws Exception {
-    try (StartedAdapter started = new StartedAdapter(directory)) {
-      ActiveMQQueue name = new ActiveMQQueue("orders");
-      MessageStore queue = sendAll(started.queue("orders"), 1, 3);
-      queue.removeAllMessages(StartedAdapter.CONTEXT);
-      queue.dispose(StartedAdapter.CONTEXT);
-      queue.stop();
-      started.adapter().removeQueueMessageStore(name);
-      assertThat(queue.getMessageCount()).isZero();
-      assertThat(queue.getMessage(id(1))).isNull();
-      assertThat(started.adapter().getDestinations()).isEmpty();
-      started.restart();
-      assertThat(started.adapter().getDestinations()).isEmpty();
-      assertThat(started.queue("orders").getMessageCount()).isZero();
-    }
+    ActiveMQQueue name = new ActiveMQQueue("orders");
+    MessageStore queue = sendAll(started.queue("orders"), 1, 3);
+    queue.removeAllMessages(StartedAdapter.CONTEXT);
+    queue.dispose(StartedAdapter.CONTEXT);
+    queue.stop();
+    started.adapter().removeQueueMessageStore(name);
+    assertThat(queue.getMessageCount()).isZero();
+    assertThat(queue.getMessage(id(1))).isNull();
+    assertThat(started.adapter().getDestinations()).isEmpty();
+    started.restart();
+    assertThat(started.adapter().getDestinations()).isEmpty();
+    assertThat(started.queue("orders").getMessageCount()).isZero();
   }
 
   @Test
   void aStoreThatWasNeverStartedLeavesNothingWhenItIsRemoved() throws Exception {
-    try (StartedAdapter started = new StartedAdapter(directory)) {
-      started.adapter().createTopicMessageStore(new ActiveMQTopic("prices"));
-      started.adapter().removeTopicMessageStore(new ActiveMQTopic("prices"));
-      assertThat(started.adapter().getDestinations()).isEmpty();
-    }
+    started.adapter().createTopicMessageStore(new ActiveMQTopic("prices"));
+    started.adapter().removeTopicMessageStore(new ActiveMQTopic("prices"));
+    assertThat(started.adapter().getDestinations()).isEmpty();
   }
 
   @Test
@@ -205,7 +191,7 @@ final class LifeCycleContractTest {
 
   @Test
   void aStoppedAdapterRefusesWorkAndHasNoSize() throws Exception {
-    StartedAdapter started = new StartedAdapter(directory);
+
     MessageStore queue = sendAll(started.queue("orders"), 1, 1);
     started.adapter().checkpoint(true);
     assertThat(started.adapter().size()).isPositive();
@@ -220,22 +206,19 @@ final class LifeCycleContractTest {
 
   @Test
   void theLastSequenceOfAProducerOutlivesItsMessagesAndARestart() throws Exception {
-    try (StartedAdapter started = new StartedAdapter(directory)) {
-      MessageStore queue = sendAll(started.queue("orders"), 1, 3);
-      for (int number = 1; number <= 3; number++) {
-        queue.removeMessage(
-            StartedAdapter.CONTEXT,
-            StartedAdapter.ack(new ActiveMQQueue("orders"), id(number), null));
-      }
-      started.restart();
-      assertThat(started.adapter().getLastProducerSequenceId(id(1).getProducerId())).isEqualTo(3);
-      assertThat(
-              started
-                  .adapter()
-                  .getLastProducerSequenceId(
-                      new org.apache.activemq.command.MessageId("ID:other:1:1:1").getProducerId()))
-          .isEqualTo(-1);
+    MessageStore queue = sendAll(started.queue("orders"), 1, 3);
+    for (int number = 1; number <= 3; number++) {
+      queue.removeMessage(
+          StartedAdapter.CONTEXT,
+          StartedAdapter.ack(new ActiveMQQueue("orders"), id(number), null));
     }
+    started.restart();
+    assertThat(started.adapter().getLastProducerSequenceId(id(1).getProducerId())).isEqualTo(3);
+    assertThat(
+            started
+                .adapter()
+                .getLastProducerSequenceId(new MessageId("ID:other:1:1:1").getProducerId()))
+        .isEqualTo(-1);
   }
 
   @Test

@@ -71,30 +71,21 @@ final class SpringConfigurationTest {
 
   @Test
   void theTopicsThatAreKeptAreNamedInPolicies() {
-    String xml =
+    String properties =
         """
-        <beans xmlns="http://www.springframework.org/schema/beans"
-               xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-               xsi:schemaLocation="http://www.springframework.org/schema/beans
-                                   http://www.springframework.org/schema/beans/spring-beans.xsd">
-          <bean class="io.levee.activemq.TopicLogPlugin">
-            <property name="reconnectMillis" value="60000"/>
-            <property name="policies">
-              <list>
-                <bean class="io.levee.activemq.TopicLogPolicy">
-                  <property name="topic" value="news.>"/>
-                  <property name="retainMillis" value="86400000"/>
-                  <property name="retainBytes" value="2gb"/>
-                  <property name="retainMessages" value="1000"/>
-                </bean>
-              </list>
-            </property>
-          </bean>
-        </beans>
+        <property name="reconnectMillis" value="60000"/>
+        <property name="policies">
+          <list>
+            <bean class="io.levee.activemq.TopicLogPolicy">
+              <property name="topic" value="news.>"/>
+              <property name="retainMillis" value="86400000"/>
+              <property name="retainBytes" value="2gb"/>
+              <property name="retainMessages" value="1000"/>
+            </bean>
+          </list>
+        </property>
         """;
-    try (GenericXmlApplicationContext context =
-        new GenericXmlApplicationContext(
-            new ByteArrayResource(xml.getBytes(StandardCharsets.UTF_8)))) {
+    try (GenericXmlApplicationContext context = context("TopicLogPlugin", properties, "")) {
       assertThat(context.getBean(TopicLogPlugin.class).policies())
           .singleElement()
           .satisfies(policy -> {

@@ -96,4 +96,11 @@ public final class StartedAdapter implements AutoCloseable {
     }
     return store;
   }
+
+  public static void sendWithPriority(MessageStore store, int number, int priority)
+      throws Exception {
+    ActiveMQTextMessage message = message(store.getDestination(), number);
+    message.setPriority((byte) priority);
+    store.addMessage(CONTEXT, message);
+  }
 }

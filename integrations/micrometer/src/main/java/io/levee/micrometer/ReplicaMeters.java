@@ -69,7 +69,7 @@ public final class ReplicaMeters implements MeterBinder {
         .gauge("replica.applied.index", ReplicaStatus::appliedIndex);
     levee.about("Voting nodes").gauge("replica.members", status -> status.members().size());
     levee.about("Size of the Raft log").byteGauge("replica.log.size", ReplicaStatus::logBytes);
-    ScrubMeters.bind(
+    StoreMeters.bindScrub(
         new Binding<>(registry, () -> source.get().flatMap(ReplicaStatus::scrub), tags),
         "replica.scrub.");
     bindHealth(registry);

@@ -2,6 +2,7 @@ package io.levee.micrometer;
 
 import io.levee.store.ArchiveStatus;
 import io.levee.store.MessageStore;
+import io.levee.store.ScrubStatus;
 import io.levee.store.Stall.Cause;
 import io.levee.store.StoreException;
 import io.levee.store.StoreMetrics;
@@ -9,6 +10,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -79,8 +81,7 @@ public final class StoreMeters implements MeterBinder {
     bindWork(levee);
     bindStalls(levee);
     bindDisk(levee);
-    ScrubMeters.bind(
-        new Binding<>(registry, () -> source.get().map(StoreMetrics::scrub), tags), "scrub.");
+    bindScrub(new Binding<>(registry, () -> source.get().map(StoreMetrics::scrub), tags), "scrub.");
     if (archive.get().isPresent()) {
       new ArchiveMeters(archive, tags).bindTo(registry);
     }
@@ -148,5 +149,26 @@ public final class StoreMeters implements MeterBinder {
     levee
         .about("Size of the compacted key ranges before compaction")
         .byteCounter("compacted", m -> m.compactions().bytes());
+  }
+
+  /** The meters of a scrubber, for a store and for a node of a cluster. */
+  static void bindScrub(Binding<ScrubStatus> levee, String prefix) {
+    levee
+        .about(
+            "Files in which the scrubber has found damage, in live data, dead data or the archive")
+        .gauge(prefix + "damaged.files", ScrubStatus::liveDamageCount, "data", "live")
+        .gauge(prefix + "damaged.files", ScrubStatus::deadDamageCount, "data", "dead")
+        .gauge(prefix + "damaged.files", ScrubStatus::archiveDamageCount, "data", "archive");
+    levee
+        .about("1 while a scrub pass is running")
+        .gauge(prefix + "running", s -> s.running() ? 1 : 0);
+    levee
+        .about("The share of the running scrub pass that is done")
+        .gauge(prefix + "progress", ScrubStatus::progress);
+    levee.about("Completed scrub passes").counter(prefix + "passes", ScrubStatus::passes);
+    levee.about("Bytes read by the scrubber").byteCounter(prefix + "read", ScrubStatus::bytesRead);
+    levee
+        .about("When the last scrub pass was completed, in seconds since 1970; 0 if none was")
+        .gauge(prefix + "last.end", s -> s.lastPassEnd().map(Instant::getEpochSecond).orElse(0L));
   }
 }

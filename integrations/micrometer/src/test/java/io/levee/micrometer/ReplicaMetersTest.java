@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,6 +25,11 @@ final class ReplicaMetersTest {
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
   private static ReplicaStatus status(ReplicaRole role, String leader, Map<String, Long> lag) {
+    return status(role, leader, lag, Optional.empty());
+  }
+
+  private static ReplicaStatus status(
+      ReplicaRole role, String leader, Map<String, Long> lag, Optional<ReplicaHealth> health) {
     return new ReplicaStatus(
         "a",
         Optional.of("cluster"),
@@ -39,7 +43,7 @@ final class ReplicaMetersTest {
         4096,
         "",
         Optional.empty(),
-        Optional.empty());
+        health);
   }
 
   private double gauge(String name, String... tags) {
@@ -101,20 +105,7 @@ final class ReplicaMetersTest {
             damage,
             expiry,
             Optional.empty());
-    return new ReplicaStatus(
-        "a",
-        Optional.empty(),
-        ReplicaRole.LEADER,
-        1,
-        Optional.empty(),
-        0,
-        0,
-        List.of(),
-        Map.of(),
-        0,
-        "",
-        Optional.empty(),
-        Optional.of(health));
+    return status(ReplicaRole.LEADER, null, Map.of(), Optional.of(health));
   }
 
   @Test

@@ -46,6 +46,7 @@ class StoreMetersTest {
   void open() {
     store = LevelDbMessageStore.open(directory.resolve("store"), StoreOptions.DEFAULT);
     store.declare(ORDERS);
+    new StoreMeters(store).bindTo(registry);
   }
 
   @AfterEach
@@ -55,7 +56,6 @@ class StoreMetersTest {
 
   @Test
   void aStoreAtWorkIsSeen() {
-    new StoreMeters(store).bindTo(registry);
     System.gc(); // a registry holds weakly what a meter reads
     for (int i = 0; i < 3; i++) {
       enqueue(9);
@@ -78,7 +78,6 @@ class StoreMetersTest {
 
   @Test
   void aScrubIsSeen() throws IOException {
-    new StoreMeters(store).bindTo(registry);
     Path segment = directory.resolve("store/segment-0000000001");
     try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
       file.write('X'); // the header, which holds no message
@@ -97,7 +96,6 @@ class StoreMetersTest {
 
   @Test
   void anArchiveIsSeenOnlyIfThereIsOne() throws Exception {
-    new StoreMeters(store).bindTo(registry);
     assertThat(registry.find("levee.archive.lag").meters()).isEmpty();
 
     StoreOptions options = StoreOptions.DEFAULT.withArchive(directory.resolve("archive"));
@@ -125,7 +123,6 @@ class StoreMetersTest {
 
   @Test
   void everyMeterHasAValueAndADescription() {
-    new StoreMeters(store).bindTo(registry);
 
     assertThat(registry.getMeters())
         .isNotEmpty()
@@ -138,7 +135,6 @@ class StoreMetersTest {
 
   @Test
   void everyMeterIsDocumented() throws IOException {
-    new StoreMeters(store).bindTo(registry);
     new ArchiveMeters(Optional::empty, Tags.empty()).bindTo(registry);
     new FlowControlMeters(Optional::empty, Tags.empty()).bindTo(registry);
     PauseMeters pauses = new PauseMeters(() -> Optional.of(Set.of("queue://a")), Tags.empty());
@@ -172,7 +168,6 @@ class StoreMetersTest {
 
   @Test
   void countsOutliveTheStoreAndGaugesDoNot() {
-    new StoreMeters(store).bindTo(registry);
     enqueue(1);
     assertThat(counter("levee.messages", "direction", "in")).isEqualTo(1);
 
@@ -184,7 +179,6 @@ class StoreMetersTest {
 
   @Test
   void aStoreThatIsOpenedAgainTakesThePlaceOfTheOneBefore() {
-    new StoreMeters(store).bindTo(registry);
     int meters = registry.getMeters().size();
     store.close();
     store = LevelDbMessageStore.open(directory.resolve("store"), StoreOptions.DEFAULT);

@@ -27,9 +27,7 @@ final class Sampler<T> implements AutoCloseable {
     Runnable loop =
         new OomSafeLoop(
             () -> run(read, problems), warning -> problems.accept(new OutOfMemoryError(warning)));
-    Thread thread = new Thread(loop, "levee-monitor-" + name);
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().daemon().name("levee-monitor-" + name).start(loop);
   }
 
   private void run(UnaryOperator<T> read, Consumer<Throwable> problems) {

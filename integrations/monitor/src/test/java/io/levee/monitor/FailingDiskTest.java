@@ -4,7 +4,7 @@ import static io.levee.monitor.Http.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.activemq.admin.MonitoredBroker;
+import io.levee.activemq.admin.MonitoredBroker.Phase;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
@@ -14,8 +14,6 @@ import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
-import io.levee.store.StoreMetrics;
-import io.levee.store.cluster.ReplicaStatus;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
 import java.io.IOException;
@@ -23,7 +21,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,53 +31,6 @@ import org.junit.jupiter.api.Test;
 final class FailingDiskTest {
 
   private static final CompletableFuture<Void> WORKS = CompletableFuture.completedFuture(null);
-
-  private record ActiveBroker(MessageStore open) implements MonitoredBroker {
-    @Override
-    public Phase phase() {
-      return Phase.ACTIVE;
-    }
-
-    @Override
-    public boolean isReplicated() {
-      return false;
-    }
-
-    @Override
-    public Optional<String> firstFailure() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Optional<Disk> disk() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Optional<MessageStore> store() {
-      return Optional.of(open);
-    }
-
-    @Override
-    public Optional<StoreMetrics> metrics() {
-      return Optional.of(open.metrics());
-    }
-
-    @Override
-    public Optional<ReplicaStatus> replicaStatus() {
-      return Optional.empty();
-    }
-
-    @Override
-    public OptionalLong leaderCommitIndex() {
-      return OptionalLong.empty();
-    }
-
-    @Override
-    public int maxDestinations() {
-      return 10;
-    }
-  }
 
   private final Http http = Http.onFreePort();
   private volatile CompletableFuture<Void> writes = WORKS;
@@ -106,7 +56,7 @@ final class FailingDiskTest {
         };
     store = LevelDbMessageStore.open(disk, StoreOptions.DEFAULT);
     endpoint = new Endpoint(new InetSocketAddress(InetAddress.getLoopbackAddress(), http.port()));
-    endpoint.watch(new ActiveBroker(store));
+    endpoint.watch(new StubBroker(Phase.ACTIVE, Optional.of(store)));
     await().until(http::probes, List.of(200, 200, 200)::equals);
   }
 

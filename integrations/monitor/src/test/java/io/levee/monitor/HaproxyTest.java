@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.activemq.admin.MonitoredBroker;
-import io.levee.store.MessageStore;
-import io.levee.store.StoreMetrics;
-import io.levee.store.cluster.ReplicaStatus;
 import io.levee.testkit.process.Ports;
 import java.io.File;
 import java.io.IOException;
@@ -24,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -43,59 +39,14 @@ final class HaproxyTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final int TIMEOUT_MILLIS = 60_000;
 
-  private final class Node implements MonitoredBroker {
+  private final class Node extends StubBroker {
     final int monitorPort = Ports.free();
     final ServerSocket clients = closeLater(new ServerSocket(0, 50, LOOPBACK));
-    volatile Phase phase = Phase.STANDBY;
 
     Node() throws IOException {
+      super(Phase.STANDBY, Optional.empty());
       clients.setSoTimeout(TIMEOUT_MILLIS);
       closeLater(new Endpoint(new InetSocketAddress(LOOPBACK, monitorPort))).watch(this);
-    }
-
-    @Override
-    public Phase phase() {
-      return phase;
-    }
-
-    @Override
-    public boolean isReplicated() {
-      return false;
-    }
-
-    @Override
-    public Optional<String> firstFailure() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Optional<Disk> disk() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Optional<MessageStore> store() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Optional<StoreMetrics> metrics() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Optional<ReplicaStatus> replicaStatus() {
-      return Optional.empty();
-    }
-
-    @Override
-    public OptionalLong leaderCommitIndex() {
-      return OptionalLong.empty();
-    }
-
-    @Override
-    public int maxDestinations() {
-      return 0;
     }
   }
 

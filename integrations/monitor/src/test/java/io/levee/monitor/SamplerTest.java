@@ -27,9 +27,7 @@ final class SamplerTest {
               return previous + 1;
             },
             problem -> problems.add(problem.getMessage()))) {
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> sampler.latest() > 0 && problems.size() == 1);
+      await().until(() -> sampler.latest() > 0 && problems.size() == 1);
     }
   }
 }

@@ -134,7 +134,7 @@ final class ClusterConnection extends ActiveMQConnection {
       if (handshake.isDone()) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         handshake = answer;
-        startDaemon("levee-jms-connect", () -> shakeHands(answer));
+        Thread.ofPlatform().daemon().name("levee-jms-connect").start(() -> shakeHands(answer));
       }
       return handshake;
     }
@@ -148,12 +148,6 @@ final class ClusterConnection extends ActiveMQConnection {
       LOG.debug("The handshake of {} failed", this, e);
       answer.completeExceptionally(e);
     }
-  }
-
-  static void startDaemon(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.start();
   }
 
   @Override

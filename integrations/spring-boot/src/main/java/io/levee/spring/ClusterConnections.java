@@ -60,7 +60,7 @@ final class ClusterConnections
     CompletableFuture.delayedExecutor(
             delay.toNanos(),
             TimeUnit.NANOSECONDS,
-            task -> ClusterConnection.startDaemon("levee-jms-stop", task))
+            task -> Thread.ofPlatform().daemon().name("levee-jms-stop").start(task))
         .execute(() -> {
           if (stopping
               && connection

@@ -1,5 +1,6 @@
 package io.levee.spring;
 
+import static io.levee.spring.LeveeAutoConfigurationTest.BARE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.LeveePersistenceAdapter;
@@ -13,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jms.core.JmsTemplate;
 
@@ -32,11 +32,6 @@ final class KahaDbMigrationTest {
     }
   }
 
-  private final ApplicationContextRunner application =
-      new ApplicationContextRunner()
-          .withUserConfiguration(LeveeAutoConfigurationTest.Application.class)
-          .withPropertyValues("spring.jms.template.receive-timeout=60s");
-
   @TempDir Path directory;
 
   @Test
@@ -44,8 +39,7 @@ final class KahaDbMigrationTest {
     Path data = fillKahaDb();
     for (Path old : new Path[] {data.resolve("KahaDB"), data.resolve("scheduler")}) {
       String[] files = old.toFile().list();
-      application
-          .withPropertyValues("levee.directory=" + old)
+      BARE.withPropertyValues("levee.directory=" + old)
           .run(context ->
               assertThat(context)
                   .getFailure()
@@ -54,8 +48,7 @@ final class KahaDbMigrationTest {
       assertThat(old.toFile().list()).containsExactlyInAnyOrder(files);
     }
 
-    application
-        .withUserConfiguration(Example.class)
+    BARE.withUserConfiguration(Example.class)
         .withPropertyValues("levee.directory=" + directory.resolve("levee"), "old.data=" + data)
         .run(context -> {
           assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))

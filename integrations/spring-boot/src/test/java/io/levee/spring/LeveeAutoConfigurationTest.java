@@ -2,6 +2,7 @@ package io.levee.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.leveldb.archive.ArchiveOptions;
@@ -39,7 +40,7 @@ final class LeveeAutoConfigurationTest {
   @EnableAutoConfiguration
   static final class Application {}
 
-  private final ApplicationContextRunner bare =
+  static final ApplicationContextRunner BARE =
       new ApplicationContextRunner()
           .withUserConfiguration(Application.class)
           .withPropertyValues("spring.jms.template.receive-timeout=60s");
@@ -47,7 +48,7 @@ final class LeveeAutoConfigurationTest {
   @TempDir Path directory;
 
   private ApplicationContextRunner application(String... properties) {
-    return bare.withPropertyValues("levee.directory=" + directory).withPropertyValues(properties);
+    return BARE.withPropertyValues("levee.directory=" + directory).withPropertyValues(properties);
   }
 
   private static Health health(ApplicationContext context) {
@@ -112,9 +113,7 @@ final class LeveeAutoConfigurationTest {
           assertThat(context.getBean(LeveePersistenceAdapter.class).archiveOptions())
               .contains(new ArchiveOptions(archive, 172_800_000, 2L << 30, 8 << 20));
           Gauge failing = context.getBean(MeterRegistry.class).get("levee.archive.failing").gauge();
-          while (failing.value() != 1) {
-            Thread.sleep(10);
-          }
+          await().until(() -> failing.value() == 1);
           assertThat(health(context).getStatus()).isEqualTo(Status.UP);
         });
   }
@@ -160,9 +159,7 @@ final class LeveeAutoConfigurationTest {
           FutureTask<Void> send =
               new FutureTask<>(() -> jms.convertAndSend("orders", "blocked"), null);
           new Thread(send).start();
-          while (!isWaitingForSpace()) {
-            Thread.sleep(10);
-          }
+          await().until(LeveeAutoConfigurationTest::isWaitingForSpace);
           assertThat(jms.receiveAndConvert("orders")).isEqualTo("second");
           assertThat(send).isNotDone();
         });
@@ -176,13 +173,13 @@ final class LeveeAutoConfigurationTest {
 
   @Test
   void withoutADirectoryTheStartFailsAndNamesTheProperty() {
-    bare.run(context ->
+    BARE.run(context ->
         assertThat(context).getFailure().rootCause().hasMessageContaining("Set levee.directory"));
   }
 
   @Test
   void aMistypedDirectoryIsNamedInTheFailure() {
-    bare.withPropertyValues("levee.directroy=" + directory)
+    BARE.withPropertyValues("levee.directroy=" + directory)
         .run(context ->
             assertThat(context)
                 .getFailure()
@@ -205,7 +202,7 @@ final class LeveeAutoConfigurationTest {
   void aDeletedDirectoryStartsAfreshAndPrivate() throws IOException {
     Path data = directory.resolve("levee");
     for (String order : new String[] {"first", "second"}) {
-      bare.withPropertyValues("levee.directory=" + data)
+      BARE.withPropertyValues("levee.directory=" + data)
           .run(context -> {
             JmsTemplate jms = context.getBean(JmsTemplate.class);
             jms.convertAndSend("orders", order);
@@ -273,7 +270,7 @@ final class LeveeAutoConfigurationTest {
 
   @Test
   void itCanBeTurnedOff() {
-    bare.withPropertyValues("levee.enabled=false")
+    BARE.withPropertyValues("levee.enabled=false")
         .run(context ->
             assertThat(context)
                 .doesNotHaveBean(BrokerService.class)
@@ -288,7 +285,7 @@ final class LeveeAutoConfigurationTest {
     own.setDataDirectoryFile(directory.toFile());
     own.setPersistenceAdapter(store);
     own.setUseJmx(false);
-    bare.withBean("own", BrokerService.class, () -> own)
+    BARE.withBean("own", BrokerService.class, () -> own)
         .withBean(LeveePersistenceAdapter.class, () -> store)
         .run(context -> {
           assertThat(context).doesNotHaveBean("leveeBroker").hasSingleBean(StoreMeters.class);

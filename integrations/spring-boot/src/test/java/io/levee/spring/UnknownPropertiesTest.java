@@ -25,7 +25,7 @@ final class UnknownPropertiesTest {
   private static List<String> reports(PropertySource<?> source) {
     ConfigurableEnvironment environment = new AbstractEnvironment() {};
     environment.getPropertySources().addFirst(source);
-    return UnknownProperties.in(environment);
+    return BrokerPropertyCheck.unknownIn(environment);
   }
 
   private static List<String> inFile(String key) {

@@ -50,19 +50,15 @@ public final class PausedDestinations {
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final ScheduledThreadPoolExecutor timer =
       new ScheduledThreadPoolExecutor(
-          0, PausedDestinations::newThread, new ThreadPoolExecutor.DiscardPolicy());
+          0,
+          Thread.ofPlatform().daemon().name("levee-paused-destinations").factory(),
+          new ThreadPoolExecutor.DiscardPolicy());
 
   PausedDestinations(Layout layout, Supplier<MessageStore> store) {
     this.layout = layout;
     this.store = store;
     timer.setKeepAliveTime(5, TimeUnit.SECONDS);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-  }
-
-  private static Thread newThread(Runnable work) {
-    Thread thread = new Thread(work, "levee-paused-destinations");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** One damaged message, and the readers that wait for it. */

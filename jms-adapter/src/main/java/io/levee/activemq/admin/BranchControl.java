@@ -41,7 +41,7 @@ public final class BranchControl {
   }
 
   public TabularData list(long afterNumber, int limit) throws Exception {
-    return BranchTabularData.of(
+    return OpenData.branches(
         handle.gate().call(store -> store.dtx().list(afterNumber, limit)).items(), partIndex());
   }
 

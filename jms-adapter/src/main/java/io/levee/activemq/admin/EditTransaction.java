@@ -5,7 +5,6 @@ import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.fanout.FanOutTransaction;
-import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
@@ -24,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
@@ -220,18 +218,8 @@ final class EditTransaction implements AutoCloseable {
    * moment would be taken for a duplicate. Gives up after a second, because the caller holds locks.
    */
   private static void awaitDeparture(Queue queue, MessageId id) throws InterruptedException {
-    for (int millis = 0; millis < 1000 && isPagedIn(queue, id); millis++) {
+    for (int millis = 0; millis < 1000 && QueueClaims.pagedIn(queue, id) != null; millis++) {
       Thread.sleep(1);
-    }
-  }
-
-  private static boolean isPagedIn(Queue queue, MessageId id) {
-    Lock lock = CursorMembers.pagedInLock(queue);
-    lock.lock();
-    try {
-      return CursorMembers.pagedIn(queue).get(id) != null;
-    } finally {
-      lock.unlock();
     }
   }
 

@@ -125,7 +125,7 @@ public final class OfflineJobs {
       if (!page.more() || page.items().isEmpty()) {
         return;
       }
-      request = request.after(page.items().get(page.items().size() - 1).key().job());
+      request = request.after(page.items().getLast().key().job());
     }
   }
 

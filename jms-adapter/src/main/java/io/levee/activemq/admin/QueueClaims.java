@@ -166,12 +166,12 @@ final class QueueClaims {
   }
 
   boolean isPagedIn(Message message) {
-    return pagedIn(message) != null;
+    return pagedIn(queue, message.getMessageId()) != null;
   }
 
   /** The consumer to which the queue has dispatched the message, if any. */
   Optional<Subscription> consumer(Message message) {
-    QueueMessageReference reference = pagedIn(message);
+    QueueMessageReference reference = pagedIn(queue, message.getMessageId());
     return reference != null && reference.getLockOwner() instanceof Subscription consumer
         ? Optional.of(consumer)
         : Optional.empty();
@@ -182,11 +182,12 @@ final class QueueClaims {
     locked(queue::pauseDispatch);
   }
 
-  private QueueMessageReference pagedIn(Message message) {
+  /** Returns null unless the queue has paged the message in. */
+  static QueueMessageReference pagedIn(Queue queue, MessageId id) {
     Lock lock = CursorMembers.pagedInLock(queue);
     lock.lock();
     try {
-      return (QueueMessageReference) CursorMembers.pagedIn(queue).get(message.getMessageId());
+      return (QueueMessageReference) CursorMembers.pagedIn(queue).get(id);
     } finally {
       lock.unlock();
     }
@@ -194,7 +195,7 @@ final class QueueClaims {
 
   /** Drops an unclaimed message that the store no longer has. False if its consumer was first. */
   boolean dropDispatched(Message message) {
-    QueueMessageReference reference = pagedIn(message);
+    QueueMessageReference reference = pagedIn(queue, message.getMessageId());
     if (reference == null || !reference.dropIfLive()) {
       return false;
     }

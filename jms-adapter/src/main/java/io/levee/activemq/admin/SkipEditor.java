@@ -118,10 +118,7 @@ final class SkipEditor {
         || !cursor.isStarted()) {
       return Optional.empty();
     }
-    Bytes name =
-        JmsSubscriptions.name(
-            subscription.getSubscriptionKey().getClientId(),
-            subscription.getSubscriptionKey().getSubscriptionName());
+    Bytes name = JmsSubscriptions.name(subscription.getSubscriptionKey());
     Set<Object> inMemory = new HashSet<>();
     synchronized (CursorMembers.pendingLock(subscription)) {
       List<MessageReference> own = new ArrayList<>(PrivateMembers.dispatched(subscription));

@@ -93,7 +93,7 @@ public abstract class StoreMetricsReader extends PersistenceAdapterView
 
   @Override
   public CompositeData getKeyBytes() throws IOException, OpenDataException {
-    return DiskUseTable.keyBytes(diskUse(1));
+    return OpenData.keyBytes(diskUse(1));
   }
 
   @Override
@@ -103,7 +103,7 @@ public abstract class StoreMetricsReader extends PersistenceAdapterView
 
   @Override
   public TabularData listDiskHolders(int limit) throws IOException, OpenDataException {
-    return DiskUseTable.holders(diskUse(limit));
+    return OpenData.holders(diskUse(limit));
   }
 
   @Override

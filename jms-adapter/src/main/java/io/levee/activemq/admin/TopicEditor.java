@@ -105,7 +105,8 @@ final class TopicEditor {
   private void take(Bytes name, List<Edit> edits) throws IOException {
     Optional<DurableTopicSubscription> known =
         topic.getDurableTopicSubs().values().stream()
-            .filter(subscription -> name.equals(nameOf(subscription)))
+            .filter(subscription ->
+                name.equals(JmsSubscriptions.name(subscription.getSubscriptionKey())))
             .findAny();
     if (known.isEmpty()) { // it counts its messages when it becomes active
       settle(name, edits, Map.of());
@@ -124,7 +125,7 @@ final class TopicEditor {
   List<Subscription> consumers(List<Edit> edits) throws IOException {
     List<Subscription> consumers = new ArrayList<>();
     for (DurableTopicSubscription subscription : topic.getDurableTopicSubs().values()) {
-      Bytes name = nameOf(subscription);
+      Bytes name = JmsSubscriptions.name(subscription.getSubscriptionKey());
       Set<MessageIdentity> dispatched = dispatched(subscription).keySet();
       for (Edit edit : edits) {
         if (!dispatched.isEmpty()
@@ -151,12 +152,6 @@ final class TopicEditor {
     return pending.advance(1) && pending.current().position().equals(at)
         ? pending.current().identity()
         : Optional.empty();
-  }
-
-  private static Bytes nameOf(DurableTopicSubscription subscription) {
-    return JmsSubscriptions.name(
-        subscription.getSubscriptionKey().getClientId(),
-        subscription.getSubscriptionKey().getSubscriptionName());
   }
 
   private static MessageIdentity identity(MessageReference message) {

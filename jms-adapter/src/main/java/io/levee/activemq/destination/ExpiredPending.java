@@ -48,7 +48,8 @@ final class ExpiredPending {
     if (message.isPresent()) {
       // After a crash, other subscriptions can still wait for a retry that is not theirs.
       Optional<Bytes> recipient = MessageCopies.recipient(message.get());
-      recipient.ifPresent(only -> waiting.removeIf(key -> !name(key).equals(only)));
+      recipient.ifPresent(
+          only -> waiting.removeIf(key -> !JmsSubscriptions.name(key).equals(only)));
       waiting.forEach(key -> expiredOf(key).add(message.get()));
       if (!waiting.isEmpty()) {
         bytes += stored.countedBytes();
@@ -73,14 +74,10 @@ final class ExpiredPending {
   private List<SubscriptionKey> waitingFor(Subscriptions stored, long sequence) {
     List<SubscriptionKey> waiting = new ArrayList<>();
     for (SubscriptionKey key : subscriptions) {
-      if (stored.isPending(topic, name(key), sequence)) {
+      if (stored.isPending(topic, JmsSubscriptions.name(key), sequence)) {
         waiting.add(key);
       }
     }
     return waiting;
-  }
-
-  private static Bytes name(SubscriptionKey key) {
-    return JmsSubscriptions.name(key.getClientId(), key.getSubscriptionName());
   }
 }

@@ -3,6 +3,7 @@ package io.levee.activemq.destination;
 import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.ReadPause;
+import io.levee.activemq.destination.CursorFeed.DeliveredWatermark;
 import io.levee.activemq.limit.BudgetedCursor;
 import io.levee.activemq.limit.BudgetedQueue;
 import io.levee.activemq.limit.Pager;

@@ -1,6 +1,7 @@
 package io.levee.activemq.destination;
 
 import io.levee.activemq.access.DamagedMessageException;
+import io.levee.activemq.destination.LiveStatistics.SubscriptionStatistics;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.DeadLetterSends;

@@ -2,14 +2,18 @@ package io.levee.activemq.fanout;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.store.CommitDurability;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.LocalTransactionId;
+import org.apache.activemq.command.Message;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
@@ -114,11 +118,23 @@ public final class FanOutTransaction extends Transaction {
       if (transactedSend) {
         copy.afterCommit();
       } else {
-        QueueCopies.afterCommit(copy);
+        commitAsUntransacted(copy);
       }
     } catch (Exception e) {
       LOG.warn("Cannot dispatch a copy of a message after its send was committed", e);
     }
+  }
+
+  /**
+   * Completes a copy so that its queue ends in the same state as after a non-transacted send. A
+   * transacted send holds its message's memory until after the cursor has looked for room. A
+   * message that counts against itself turns the cache off early, which changes the dispatch order.
+   */
+  private static void commitAsUntransacted(Synchronization copy) throws Exception {
+    Optional<Message> message = PrivateMembers.sentMessage(copy);
+    message.ifPresent(Message::decrementReferenceCount);
+    copy.afterCommit(); // releases the reference again, unless it fails
+    message.ifPresent(Message::incrementReferenceCount);
   }
 
   @Override
@@ -137,9 +153,27 @@ public final class FanOutTransaction extends Transaction {
 
   private void release(Synchronization copy) {
     try {
-      QueueCopies.afterRollback(copy);
+      rollBackAsUntransacted(copy);
     } catch (Exception e) {
       LOG.warn("Cannot release a copy of a failed send", e);
+    }
+  }
+
+  /**
+   * Rolls a copy back and also abandons the send, or the queue would count it as pending forever
+   * and never turn its cursor cache back on. This replaces the queue's own step, so that a broker
+   * which corrects the count there does not lower it twice.
+   */
+  private static void rollBackAsUntransacted(Synchronization copy) throws Exception {
+    Message message = PrivateMembers.sentMessage(copy).orElse(null);
+    if (message != null && message.getRegionDestination() instanceof Queue queue) {
+      if (message.isPersistent()) {
+        queue.rollbackPendingCursorAdditions(message.getMessageId());
+      }
+      message.decrementReferenceCount();
+      PrivateMembers.abandonSend(queue, message);
+    } else {
+      copy.afterRollback();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.levee.activemq.fanout;
 
+import io.levee.activemq.fanout.FanOut.FanOutContext;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;

@@ -9,9 +9,11 @@ import java.util.Optional;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.activemq.broker.TransportConnector;
+import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFactory;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.PrefetchSubscription;
@@ -69,6 +71,10 @@ public final class PrivateMembers {
   private static final VarHandle SERVER =
       LOOKUP.field(TransportConnector.class, "server", TransportServer.class);
 
+  /** Null before ActiveMQ 6.3, where a send locks the topic's monitor. */
+  private static final VarHandle TOPIC_SEND_LOCK =
+      new MemberLookup().field(Topic.class, "sendLock", ReentrantLock.class);
+
   private PrivateMembers() {}
 
   /** Throws unless the ActiveMQ on the class path has every member. */
@@ -101,6 +107,32 @@ public final class PrivateMembers {
   /** Counts an ended send as pending again, because the queue also ends each one that throws. */
   public static void recountSend(Queue queue) {
     ((AtomicInteger) PENDING_SENDS.get(queue)).incrementAndGet();
+  }
+
+  /** A queue turns its cursor cache back on only while it counts no other send as pending. */
+  public static void addPendingSends(Queue queue, int sends) {
+    ((AtomicInteger) PENDING_SENDS.get(queue)).addAndGet(sends);
+  }
+
+  /** Sleeps for up to {@code millis}, and without a topic's lock if the thread has it. */
+  @SuppressWarnings("WaitNotInLoop") // the caller polls
+  public static void sleepUnlocked(Destination destination, long millis)
+      throws InterruptedException {
+    if (TOPIC_SEND_LOCK != null
+        && destination instanceof Topic topic
+        && TOPIC_SEND_LOCK.get(topic) instanceof ReentrantLock lock
+        && lock.isHeldByCurrentThread()) {
+      lock.unlock();
+      try {
+        Thread.sleep(millis);
+      } finally {
+        lock.lock();
+      }
+    } else if (Thread.holdsLock(destination)) {
+      destination.wait(millis);
+    } else {
+      Thread.sleep(millis);
+    }
   }
 
   /** The messages that a cursor has in memory. Without its monitor, only the size may be read. */

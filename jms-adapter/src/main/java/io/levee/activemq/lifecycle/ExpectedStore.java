@@ -130,9 +130,7 @@ public final class ExpectedStore {
   private boolean wasArchived() throws IOException {
     FutureTask<Boolean> search =
         new FutureTask<>(() -> ArchivedBrokers.includes(archive(), settings.brokerName()));
-    Thread thread = new Thread(search, "levee-archive-search");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().daemon().name("levee-archive-search").start(search);
     try {
       return search.get(ARCHIVE_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {

@@ -1,6 +1,7 @@
 package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.host.PrivateMembers;
 import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.cluster.Leadership;
 import io.levee.store.MessageStore;
@@ -10,10 +11,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import org.apache.activemq.broker.AbstractLocker;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
+import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.store.PersistenceAdapter;
+import org.apache.activemq.transport.tcp.TcpTransportServer;
 import org.apache.activemq.util.ServiceStopper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +31,7 @@ public final class LeaderLocker extends AbstractLocker {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final Duration PORT_CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Pattern OPENWIRE = Pattern.compile("(?i)(tcp|ssl|nio|auto)(\\+\\w+)*:.*");
 
   private final SharedNode node;
   private final BrokerService broker;
@@ -42,7 +47,7 @@ public final class LeaderLocker extends AbstractLocker {
    */
   public LeaderLocker(NodeSettings settings, BrokerService broker) throws IOException {
     if (broker != null) {
-      StandbyPorts.close(broker);
+      unbindPorts(broker);
     }
     this.node = SharedNode.acquire(settings);
     this.broker = broker;
@@ -57,7 +62,7 @@ public final class LeaderLocker extends AbstractLocker {
       cancelWait(); // the broker stopped its adapter before there was a locker to stop
     }
     LOG.info("The broker is a standby until {} becomes the leader", node);
-    ExitHook hook = ExitHook.add(broker, this::cancelWait);
+    Thread hook = JvmShutdown.addStandbyHook(broker, this::cancelWait);
     try {
       lead(awaitLeadership());
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -67,7 +72,7 @@ public final class LeaderLocker extends AbstractLocker {
       }
       throw e;
     } finally {
-      hook.remove();
+      JvmShutdown.removeHook(hook);
     }
   }
 
@@ -84,15 +89,57 @@ public final class LeaderLocker extends AbstractLocker {
 
   private void closePorts() {
     if (portsOpen) {
-      StandbyPorts.close(broker);
+      unbindPorts(broker);
       portsOpen = false;
     }
   }
 
   private synchronized void openPorts() {
     if (broker != null && !released) {
-      StandbyPorts.open(broker);
+      bindPorts(broker);
       portsOpen = true;
+    }
+  }
+
+  /**
+   * Binds the OpenWire ports of a new leader before its broker has started. A client then waits for
+   * the greeting. If it were refused, it would double its reconnect delay.
+   */
+  private static void bindPorts(BrokerService broker) {
+    for (TransportConnector connector : broker.getTransportConnectors()) {
+      try {
+        if (PrivateMembers.boundServer(connector) == null
+            && OPENWIRE.matcher(String.valueOf(connector.getUri())).matches()) {
+          connector.setBrokerService(broker);
+          connector.getServer();
+        }
+      } catch (Exception e) {
+        LOG.debug(
+            "Cannot bind {} yet. Its start tries again, and reports a failure.", connector, e);
+      }
+    }
+  }
+
+  /**
+   * Keeps the client ports closed on a standby. {@link BrokerService#addConnector(String)} binds
+   * its port at once, so a {@code failover:} client would connect to the standby and wait 10 s for
+   * a greeting.
+   *
+   * <p>The connectors bind their URIs again when they start. A port that the system chose stays.
+   */
+  private static void unbindPorts(BrokerService broker) {
+    for (TransportConnector connector : broker.getTransportConnectors()) {
+      try {
+        if (PrivateMembers.boundServer(connector) instanceof TcpTransportServer server
+            && server.getBindLocation().getPort() > 0) {
+          server.stop();
+          connector.setServer(null);
+          connector.setUri(server.getBindLocation());
+        }
+      } catch (Exception e) {
+        LOG.warn(
+            "Cannot close {} on the standby. Clients may hang when they try it.", connector, e);
+      }
     }
   }
 

@@ -1,6 +1,6 @@
 package io.levee.activemq.lifecycle;
 
-import io.levee.activemq.host.ByteSize;
+import io.levee.activemq.host.PropertyText;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ReplicaOptions;
 import io.levee.store.cluster.TlsOptions;
@@ -91,7 +91,7 @@ public final class ReplicationProperties {
 
   private Optional<ReplicaOptions> size(String property, LongFunction<ReplicaOptions> setter) {
     return Optional.ofNullable(values.get(property))
-        .map(text -> ByteSize.parse(property, text))
+        .map(text -> PropertyText.bytes(property, text))
         .flatMap(bytes -> parse(property, text -> setter.apply(bytes)));
   }
 

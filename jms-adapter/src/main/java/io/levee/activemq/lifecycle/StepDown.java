@@ -97,9 +97,7 @@ final class StepDown {
 
   private void begin(String reason) {
     if (!stopCalled && begun.compareAndSet(false, true)) {
-      Thread thread = new Thread(() -> stopBroker(reason), "levee-step-down");
-      thread.setDaemon(false);
-      thread.start();
+      Thread.ofPlatform().daemon(false).name("levee-step-down").start(() -> stopBroker(reason));
     }
   }
 

@@ -16,7 +16,9 @@ import io.levee.activemq.transaction.PreparedBranches;
 import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.StartState;
 import io.levee.leveldb.engine.directory.PrivateFiles;
+import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -293,7 +295,39 @@ public final class StoreLifecycle {
 
   /** Describes the open store in {@code storeDirectory} for the log. */
   public String startLine(Path storeDirectory) throws IOException {
-    return handle.gate().call(store -> StartLine.of(storeDirectory, store, rewritten));
+    return handle.gate().call(store -> startLine(storeDirectory, store));
+  }
+
+  /** The line that a broker logs once its store is open. Reads no message. */
+  private String startLine(Path storeDirectory, MessageStore store) {
+    String version = StoreLifecycle.class.getPackage().getImplementationVersion();
+    Optional<StartState> state =
+        store instanceof LevelDbMessageStore files
+            ? AdapterHooks.startState(files)
+            : Optional.empty();
+    return "The store in "
+        + storeDirectory
+        + " is open, "
+        + store.status().diskBytes()
+        + " bytes on disk."
+        + " Levee: "
+        + Objects.requireNonNullElse(version, "unknown")
+        + ", index: "
+        + state.map(found -> found.index().toString()).orElse("unknown")
+        + ", messages: "
+        + store.destinations().stream().mapToLong(DestinationInfo::messageCount).sum()
+        + ", in-doubt XA branches: "
+        + store.metrics().branchesInDoubt()
+        + ", last stop: "
+        + state.filter(found -> !rewritten).map(StoreLifecycle::lastStop).orElse("unknown");
+  }
+
+  private static String lastStop(StartState state) {
+    return switch (state.lastStop()) {
+      case NONE -> "none (new store)";
+      case CLEAN -> "clean";
+      case UNCLEAN -> "not clean";
+    };
   }
 
   /** Closes the store if it is open. */

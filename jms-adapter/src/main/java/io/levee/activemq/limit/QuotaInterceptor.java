@@ -3,9 +3,11 @@ package io.levee.activemq.limit;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.StoreAccess;
+import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.scheduler.JobBatch;
 import io.levee.store.DestinationInfo;
 import io.levee.store.StoreException;
+import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ import org.apache.activemq.broker.region.CompositeDestinationInterceptor;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DestinationInterceptor;
+import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.command.ActiveMQDestination;
@@ -185,4 +188,56 @@ final class QuotaInterceptor implements DestinationInterceptor {
 
   @Override
   public void create(Broker chain, ConnectionContext context, ActiveMQDestination destination) {}
+
+  /**
+   * Applies a quota to a queue with a VM cursor. Such a queue has no {@code storeUsage} of its own
+   * to replace, so this repeats the queue's flow control ahead of it.
+   */
+  private static final class VmCursorQueue extends DestinationFilter {
+
+    private final QuotaUsage usage;
+
+    VmCursorQueue(Destination queue, QuotaUsage usage) {
+      super(queue);
+      this.usage = usage;
+    }
+
+    QuotaUsage usage() {
+      return usage;
+    }
+
+    @Override
+    public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+      if (message.isPersistent()) {
+        Optional<FiredJob> job = InternalSend.job();
+        if (usage.holdsBackSend()) {
+          awaitRoom(producer);
+        } else if (job.isPresent() && !InternalSend.isDeadLetter() && usage.member().isAtQuota()) {
+          job.get().requireRoom(); // now, because the queue's own check overwrites the quota's note
+        }
+      }
+      super.send(producer, message);
+    }
+
+    /** The broker purges only a queue that is not wrapped, and nothing else frees its memory. */
+    @Override
+    public void dispose(ConnectionContext context) throws IOException {
+      if (DestinationSettings.base(this).orElseThrow() instanceof Queue queue) {
+        queue.getMessages().clear();
+      }
+      super.dispose(context);
+    }
+
+    private void awaitRoom(ProducerBrokerExchange producer) throws Exception {
+      if (usage.awaitRoom(producer)) {
+        return;
+      }
+      if (producer.getConnectionContext().getStopping().get()) {
+        throw new IOException("The connection closed while a send was blocked by a store quota.");
+      }
+      throw new ResourceAllocationException(
+          "Persistent store is Full: %s has reached its limit of %d bytes. Retry when its consumers have caught up."
+              .formatted(getActiveMQDestination(), usage.getLimit()));
+    }
+  }
 }

@@ -1,7 +1,7 @@
 package io.levee.activemq.limit;
 
+import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.host.QuotaCallers;
-import io.levee.activemq.host.WaitingSends;
 import io.levee.activemq.scheduler.FiredJob;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +69,7 @@ final class QuotaUsage extends StoreUsage {
   /** A queue would count a refused send for ever, so a send does not count until it has room. */
   private void countAsPending(int sends) {
     if (destination instanceof Queue queue && QuotaCallers.isQueueSend()) {
-      WaitingSends.addPending(queue, sends);
+      PrivateMembers.addPendingSends(queue, sends);
     }
   }
 
@@ -153,7 +153,7 @@ final class QuotaUsage extends StoreUsage {
           throw new BrokerStoppedException(
               "The broker stopped while a send was blocked by a store quota. Send it again.");
         } else { // the scheduler and dead letters need a topic's lock
-          WaitingSends.sleepUnlocked(destination, getPollingTime());
+          PrivateMembers.sleepUnlocked(destination, getPollingTime());
         }
       }
       return true;

@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import io.levee.activemq.limit.TemporaryList.Segment;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.PrivateFiles;
 import java.io.File;
@@ -12,8 +13,10 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.PList;
 import org.apache.activemq.store.PListStore;
+import org.apache.activemq.usage.SystemUsage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,6 +85,41 @@ public final class TemporaryLists implements PListStore {
       files = new File(directory, PREFIX + UUID.randomUUID());
       lastFile = 0;
     }
+  }
+
+  /**
+   * Starts the lists, unless the broker is configured with another temporary store.
+   *
+   * <p>The broker uses an adapter that implements {@link PListStore} as its temporary store, and
+   * would count the size of the persistent store against the temporary limit. So it is given the
+   * lists in place of the adapter.
+   *
+   * @param broker the adapter's broker, or null
+   */
+  public void startFor(PListStore adapter, BrokerService broker, long diskReserveBytes)
+      throws IOException {
+    if (broker == null) {
+      setDirectory(adapter.getDirectory());
+    } else if (adapter.equals(broker.getTempDataStore())) {
+      install(broker);
+    } else if (!equals(broker.getTempDataStore())) {
+      return;
+    }
+    setDiskReserveBytes(diskReserveBytes);
+    start();
+  }
+
+  private void install(BrokerService broker) throws IOException {
+    setDirectory(broker.getTmpDataDirectory());
+    broker.setTempDataStore(this);
+    for (SystemUsage each : // the same one, unless producers and consumers have their own
+        List.of(
+            broker.getSystemUsage(),
+            broker.getProducerSystemUsage(),
+            broker.getConsumerSystemUsage())) {
+      each.getTempUsage().setStore(this);
+    }
+    setLimitBytes(broker.getSystemUsage().getTempUsage()::getLimit);
   }
 
   private static void deleteTree(File tree) throws IOException {

@@ -88,9 +88,10 @@ public final class UsageWatch {
   /** Starts watching, once the store is open. */
   public void start() {
     reasons = Optional.of(Set.of());
-    Thread thread = new Thread(new OomSafeLoop(this::run, LOG::warn), "levee-usage-watch");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform()
+        .daemon()
+        .name("levee-usage-watch")
+        .start(new OomSafeLoop(this::run, LOG::warn));
   }
 
   /** Does not wait for a check, whose disk may hang. */

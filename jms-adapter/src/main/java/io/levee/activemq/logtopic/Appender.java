@@ -1,6 +1,8 @@
 package io.levee.activemq.logtopic;
 
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.limit.Refusals;
 import io.levee.leveldb.heap.OomSafeFuture;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -19,11 +21,11 @@ final class Appender {
 
   private static final Logger LOG = PlainLogger.of(Appender.class);
 
-  private final MessageLog log;
+  private final StoredTopicLog log;
   private final Runnable wakeTopic;
   private final Runnable wakeAllTopics;
 
-  Appender(MessageLog log, Runnable wakeTopic, Runnable wakeAllTopics) {
+  Appender(StoredTopicLog log, Runnable wakeTopic, Runnable wakeAllTopics) {
     this.log = log;
     this.wakeTopic = wakeTopic;
     this.wakeAllTopics = wakeAllTopics;
@@ -43,7 +45,8 @@ final class Appender {
         await(done);
       }
     } catch (Exception e) {
-      log.reportIfDeferred(context, message, e);
+      // The broker drops the exception of a send that flow control had deferred.
+      RefusalFilter.reportIfDeferred(context, message, e);
       throw e;
     }
   }
@@ -72,7 +75,7 @@ final class Appender {
   }
 
   private void report(Connection producer, Throwable failure) {
-    Optional<JMSException> refusal = log.asRefusal(failure);
+    Optional<JMSException> refusal = Refusals.find(failure).map(Refusals::toJms);
     if (refusal.isPresent()) {
       ConnectionError error = new ConnectionError();
       error.setException(refusal.get());

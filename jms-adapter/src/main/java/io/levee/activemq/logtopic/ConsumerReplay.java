@@ -3,6 +3,7 @@ package io.levee.activemq.logtopic;
 import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.ReadPause;
+import io.levee.activemq.logtopic.ReplayingConsumer.GivenMessages;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicPage;
@@ -36,7 +37,7 @@ final class ConsumerReplay {
   /** What may wait for the network; the broker's own memory is for those who send. */
   private static final long WINDOW_BYTES = 1 << 20;
 
-  private final MessageLog log;
+  private final StoredTopicLog log;
   private final Destination topic;
   private final Subscription consumer;
   private final ReplayCursor cursor;
@@ -54,7 +55,7 @@ final class ConsumerReplay {
   private Iterator<StoredTopicMessage> page = Collections.emptyIterator();
 
   ConsumerReplay(
-      MessageLog log,
+      StoredTopicLog log,
       Destination topic,
       Subscription consumer,
       ReplayCursor cursor,

@@ -2,14 +2,26 @@ package io.levee.activemq.logtopic;
 
 import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
+import java.util.ArrayList;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.DurableTopicSubscription;
+import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.region.TopicRegion;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
+import org.apache.activemq.usage.StoreUsage;
+import org.apache.activemq.usage.SystemUsage;
+import org.apache.activemq.util.SubscriptionKey;
 
 /**
  * Logs a topic from a custom destination factory, which a {@link LoggedTopic} cannot replace. A
@@ -17,10 +29,12 @@ import org.apache.activemq.transaction.Transaction;
  */
 final class LoggedCustomTopic extends DestinationFilter {
 
+  private static final long LOOK_AGAIN_MILLIS = 1_000;
+
   private final TopicReplays replays;
   private final Appender appender;
 
-  LoggedCustomTopic(Destination topic, MessageLog log, ReplayingConsumers replaying) {
+  LoggedCustomTopic(Destination topic, StoredTopicLog log, ReplayingConsumers replaying) {
     super(topic);
     replays = new TopicReplays(topic, log, replaying);
     appender = new Appender(log, replays::wake, replaying::wakeAll);
@@ -29,12 +43,12 @@ final class LoggedCustomTopic extends DestinationFilter {
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
     ConnectionContext context = producer.getConnectionContext();
-    if (!MessageLog.takes(message)) {
+    if (!StoredTopicLog.takes(message)) {
       super.send(producer, message);
       return;
     }
     requireMemory(context);
-    StoreSpace.await(context, getName());
+    awaitStoreSpace(context);
     if (message.isInTransaction()) {
       appendAtCommit(context.getTransaction(), message);
     } else {
@@ -72,6 +86,44 @@ final class LoggedCustomTopic extends DestinationFilter {
     }
   }
 
+  /**
+   * Returns when the store has room; senders are refused where the broker is configured so. The
+   * broker looks at the store's limit for queues and durable subscriptions only, and does there
+   * what its {@code systemUsage} says; this does the same.
+   */
+  private void awaitStoreSpace(ConnectionContext context)
+      throws IOException, InterruptedException, ResourceAllocationException {
+    SystemUsage usage = context.getBroker().getBrokerService().getSystemUsage();
+    StoreUsage store = usage.getStoreUsage();
+    if (!store.isFull()) {
+      return;
+    }
+    boolean mayRefuse = !context.isNetworkConnection();
+    if (mayRefuse && usage.isSendFailIfNoSpace()) {
+      throw storeIsFull();
+    }
+    long timeout = mayRefuse ? usage.getSendFailIfNoSpaceAfterTimeout() : 0;
+    if (timeout == 0) {
+      awaitOpenly(context, store);
+    } else if (!store.waitForSpace(timeout)) {
+      throw storeIsFull();
+    }
+  }
+
+  private static void awaitOpenly(ConnectionContext context, StoreUsage store)
+      throws IOException, InterruptedException {
+    while (!store.waitForSpace(LOOK_AGAIN_MILLIS)) {
+      if (context.getStopping().get()) {
+        throw new IOException("The connection closed while a send was blocked by the store limit.");
+      }
+    }
+  }
+
+  private ResourceAllocationException storeIsFull() {
+    return new ResourceAllocationException(
+        "Persistent store is Full: cannot append to log topic " + getName());
+  }
+
   @Override
   public void addSubscription(ConnectionContext context, Subscription subscription)
       throws Exception {
@@ -91,5 +143,54 @@ final class LoggedCustomTopic extends DestinationFilter {
   @Override
   public boolean canGC() {
     return replays.isEmpty() && super.canGC();
+  }
+
+  /**
+   * Removes the old durable subscription from a {@link LoggedCustomTopic} when its topic or
+   * selector changes. ActiveMQ skips topics behind a destination filter.
+   */
+  static final class MovedSubscriptions extends BrokerFilter {
+
+    MovedSubscriptions(Broker next) {
+      super(next);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a replaced subscription is another object
+    public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+      if (!info.isDurable()) {
+        return super.addConsumer(context, info);
+      }
+      SubscriptionKey key = new SubscriptionKey(context.getClientId(), info.getSubscriptionName());
+      DurableTopicSubscription before = topics().getDurableSubscription(key);
+      ActiveMQDestination left = before == null ? null : before.getConsumerInfo().getDestination();
+      Subscription now = super.addConsumer(context, info);
+      if (before != null && now != before) {
+        end(context, before, left, now);
+      }
+      return now;
+    }
+
+    private TopicRegion topics() {
+      RegionBroker regions = (RegionBroker) getAdaptor(RegionBroker.class);
+      return (TopicRegion) regions.getTopicRegion();
+    }
+
+    private void end(
+        ConnectionContext context,
+        DurableTopicSubscription before,
+        ActiveMQDestination left,
+        Subscription now)
+        throws Exception {
+      for (Destination topic : getDestinations(left)) {
+        if (topic instanceof DestinationFilter hidden
+            && hidden.getAdaptor(LoggedCustomTopic.class) != null) {
+          hidden.<Topic>getAdaptor(Topic.class).deactivate(context, before, new ArrayList<>());
+          if (!now.matches(topic.getActiveMQDestination())) {
+            hidden.deleteSubscription(context, before.getSubscriptionKey());
+          }
+        }
+      }
+    }
   }
 }

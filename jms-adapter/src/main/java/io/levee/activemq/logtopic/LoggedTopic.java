@@ -34,7 +34,7 @@ final class LoggedTopic extends Topic {
   private LoggedTopic(
       BrokerService service,
       Topic plain,
-      MessageLog log,
+      StoredTopicLog log,
       ReplayingConsumers replaying,
       WeakIdentitySet<Message> appended)
       throws Exception {
@@ -51,7 +51,7 @@ final class LoggedTopic extends Topic {
 
   /** An initialized topic with the name, store and destination policy of {@code plain}. */
   static LoggedTopic like(
-      Topic plain, BrokerService service, MessageLog log, ReplayingConsumers replaying)
+      Topic plain, BrokerService service, StoredTopicLog log, ReplayingConsumers replaying)
       throws Exception {
     LoggedTopic topic = new LoggedTopic(service, plain, log, replaying, new WeakIdentitySet<>());
     PolicyMap policies = service.getDestinationPolicy();
@@ -82,7 +82,7 @@ final class LoggedTopic extends Topic {
     if (message.isInTransaction()
         && context.isInTransaction()
         && !message.isExpired()
-        && MessageLog.takes(message)) {
+        && StoredTopicLog.takes(message)) {
       appendAtCommit(context.getTransaction(), message);
     }
   }
@@ -102,7 +102,7 @@ final class LoggedTopic extends Topic {
   protected void dispatch(ConnectionContext context, Message message) throws Exception {
     if (appended.remove(message)) {
       replays.wake();
-    } else if (MessageLog.takes(message)) {
+    } else if (StoredTopicLog.takes(message)) {
       appender.append(context, message);
     }
     super.dispatch(context, message);

@@ -1,19 +1,27 @@
 package io.levee.activemq.logtopic;
 
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.logtopic.LoggedCustomTopic.MovedSubscriptions;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.jmx.ManagedRegionBroker;
 import org.apache.activemq.broker.region.AbstractRegion;
+import org.apache.activemq.broker.region.CompositeDestinationInterceptor;
 import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFactoryImpl;
+import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConsumerControl;
 import org.apache.activemq.command.ConsumerInfo;
@@ -38,11 +46,11 @@ public final class ReplayBroker extends BrokerFilter {
 
   private final Runnable publishRetry = this::publishPending;
   private final RegionBroker regions;
-  private final MessageLog log;
+  private final StoredTopicLog log;
   private final ReplayingConsumers consumers;
   private final LoggedTopicInstaller topics;
 
-  private ReplayBroker(Broker next, MessageLog log, long reconnectMillis) {
+  private ReplayBroker(Broker next, StoredTopicLog log, long reconnectMillis) {
     super(next);
     this.log = log;
     consumers = new ReplayingConsumers(reconnectMillis);
@@ -57,7 +65,7 @@ public final class ReplayBroker extends BrokerFilter {
    * @param reconnectMillis how long a consumer that lost its connection may take to come back and
    *     go on where it was
    */
-  public static Broker install(Broker broker, MessageLog log, long reconnectMillis) {
+  public static Broker install(Broker broker, StoredTopicLog log, long reconnectMillis) {
     return new ReplayBroker(new MovedSubscriptions(broker), log, reconnectMillis);
   }
 
@@ -222,5 +230,93 @@ public final class ReplayBroker extends BrokerFilter {
   public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
     super.rollbackTransaction(context, id);
     consumers.forEach(consumer -> consumer.rollback(id));
+  }
+
+  /**
+   * Replaces each newly created topic that has a log with a {@link LoggedTopic}. Plug-ins are
+   * installed too late to supply the broker's destination factory. A topic from a custom factory is
+   * wrapped instead, to keep its class and settings.
+   */
+  private static final class LoggedTopicInstaller implements DestinationInterceptor {
+
+    private final RegionBroker regions;
+    private final StoredTopicLog log;
+    private final ReplayingConsumers consumers;
+
+    LoggedTopicInstaller(RegionBroker regions, StoredTopicLog log, ReplayingConsumers consumers) {
+      this.regions = regions;
+      this.log = log;
+      this.consumers = consumers;
+    }
+
+    /**
+     * Moves this ahead of the interceptors that wrap topics. Called before a topic may be created,
+     * because runtime reconfiguration replaces the list.
+     */
+    synchronized void install() {
+      CompositeDestinationInterceptor all =
+          (CompositeDestinationInterceptor) regions.getDestinationInterceptor();
+      DestinationInterceptor[] current = all.getInterceptors();
+      if (Stream.of(current)
+          .takeWhile(LoggedTopicInstaller.class::isInstance)
+          .noneMatch(this::equals)) {
+        all.setInterceptors(
+            Stream.concat(Stream.of(this), Stream.of(current).filter(other -> !equals(other)))
+                .toArray(DestinationInterceptor[]::new));
+      }
+    }
+
+    @Override
+    public Destination intercept(Destination destination) {
+      ActiveMQDestination name = destination.getActiveMQDestination();
+      // Runtime reconfiguration intercepts running destinations again.
+      boolean running = regions.getDestinationMap(name).containsKey(name);
+      if (running
+          || destination instanceof LoggedTopic
+          || destination instanceof LoggedCustomTopic
+          || !log.keeps(name)) {
+        return destination;
+      }
+      try {
+        log.open(name);
+        log.savedConsumers(name).forEach(consumer -> consumers.awaitBack(log, name, consumer));
+        return destination.getClass() == Topic.class && hasDefaultFactory()
+            ? replace((Topic) destination)
+            : new LoggedCustomTopic(destination, log, consumers);
+      } catch (Exception e) {
+        throw new IllegalStateException(
+            "Cannot open the log of " + name + ": " + e.getMessage(), e);
+      }
+    }
+
+    private boolean hasDefaultFactory() {
+      return PrivateMembers.destinationFactory(regions).getClass() == DestinationFactoryImpl.class;
+    }
+
+    private LoggedTopic replace(Topic plain) throws Exception {
+      ActiveMQDestination name = plain.getActiveMQDestination();
+      discard(plain);
+      LoggedTopic logged = LoggedTopic.like(plain, regions.getBrokerService(), log, consumers);
+      if (regions instanceof ManagedRegionBroker jmx) {
+        jmx.register(name, logged);
+      }
+      return logged;
+    }
+
+    private void discard(Topic plain) throws Exception {
+      plain.setSlowConsumerStrategy(null); // its MBean is shared with other destinations
+      if (regions instanceof ManagedRegionBroker jmx) {
+        jmx.unregister(plain.getActiveMQDestination());
+      }
+      plain.start(); // only a started topic releases its task runner
+      plain.stop();
+    }
+
+    /** The log stays: brokers remove topics that stand idle, too. */
+    @Override
+    public void remove(Destination destination) {}
+
+    @Override
+    public void create(Broker broker, ConnectionContext context, ActiveMQDestination destination) {}
   }
 }

@@ -15,7 +15,7 @@ final class ReplayCursor {
 
   private static final long UNKNOWN = -1;
 
-  private final MessageLog log;
+  private final StoredTopicLog log;
   private final ActiveMQDestination topic;
   private final String consumer;
   private final Seek start;
@@ -26,7 +26,7 @@ final class ReplayCursor {
   private boolean forgotten;
 
   /** The cursor of {@code consumer}, which asks to begin at {@code asked}. */
-  ReplayCursor(MessageLog log, ActiveMQDestination topic, String consumer, Seek asked)
+  ReplayCursor(StoredTopicLog log, ActiveMQDestination topic, String consumer, Seek asked)
       throws IOException {
     this.log = log;
     this.topic = topic;

@@ -10,7 +10,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConsumerId;
@@ -29,7 +28,6 @@ final class ReplayingConsumers {
   private final Executor afterReconnect;
   private final Map<ConsumerId, ReplayingConsumer> all = new ConcurrentHashMap<>();
   private final Map<Lost, Object> awaited = new ConcurrentHashMap<>();
-  private final AtomicInteger threadNumber = new AtomicInteger();
 
   // As many as work at the same time: one may be held up by the network of its consumer.
   private final ThreadPoolExecutor threads =
@@ -39,7 +37,7 @@ final class ReplayingConsumers {
           IDLE_SECONDS,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
-          this::thread,
+          Thread.ofPlatform().daemon().name("levee-replay-", 1).factory(),
           new ThreadPoolExecutor.DiscardPolicy()); // the broker stops, and every replay with it
 
   /** Consumers that may take so long to come back when they have lost their connection. */
@@ -51,12 +49,6 @@ final class ReplayingConsumers {
   /** The same; what is to be done after that time goes to {@code afterReconnect}. */
   ReplayingConsumers(Executor afterReconnect) {
     this.afterReconnect = afterReconnect;
-  }
-
-  private Thread thread(Runnable work) {
-    Thread thread = new Thread(work, "levee-replay-" + threadNumber.incrementAndGet());
-    thread.setDaemon(true);
-    return thread;
   }
 
   ThreadPoolExecutor threads() {
@@ -91,7 +83,7 @@ final class ReplayingConsumers {
    * Forgets the position of a consumer that lost its connection and does not come back in time.
    * Each lost connection restarts that time.
    */
-  void awaitBack(MessageLog log, ActiveMQDestination topic, String consumer) {
+  void awaitBack(StoredTopicLog log, ActiveMQDestination topic, String consumer) {
     Lost lost = new Lost(topic, consumer);
     Object thisTime = new Object();
     awaited.put(lost, thisTime);
@@ -103,7 +95,7 @@ final class ReplayingConsumers {
     });
   }
 
-  private static void forget(MessageLog log, ActiveMQDestination topic, String consumer) {
+  private static void forget(StoredTopicLog log, ActiveMQDestination topic, String consumer) {
     try {
       log.forgetPosition(topic, consumer);
     } catch (IOException e) {

@@ -7,7 +7,6 @@ import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.limit.RefusalFilter;
-import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.leveldb.heap.OomSafeFuture;
@@ -23,7 +22,6 @@ import io.levee.store.topic.TopicInfo.ReaderInfo;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
-import jakarta.jms.JMSException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -47,8 +45,9 @@ import org.apache.activemq.util.ByteSequence;
 /**
  * The log of the broker's topics in the adapter's store. The topic {@code news} of the broker is
  * {@code topic://news} there. The value of a message is its content, and the rest of it a header.
+ * Messages are in the order of their commits. For any thread.
  */
-public final class StoredTopicLog implements MessageLog {
+public final class StoredTopicLog {
 
   private static final String JMS_HEADER = "jms";
 
@@ -64,16 +63,16 @@ public final class StoredTopicLog implements MessageLog {
     this.policies = policies;
   }
 
-  @Override
-  public boolean keeps(ActiveMQDestination topic) {
+  /** Whether the messages of a topic are kept. */
+  boolean keeps(ActiveMQDestination topic) {
     return topic.isTopic()
         && !topic.isTemporary()
         && !AdvisorySupport.isAdvisoryTopic(topic)
         && policies.covers(topic);
   }
 
-  @Override
-  public List<ActiveMQDestination> topics() throws IOException {
+  /** The topics that have a log, also those that the broker has removed. */
+  List<ActiveMQDestination> topics() throws IOException {
     return handle.gate().call(store -> store.topics().list()).stream()
         .map(TopicInfo::name)
         .filter(name -> name.startsWith(ActiveMQDestination.TOPIC_QUALIFIED_PREFIX))
@@ -82,8 +81,8 @@ public final class StoredTopicLog implements MessageLog {
         .toList();
   }
 
-  @Override
-  public void open(ActiveMQDestination topic) throws IOException {
+  /** Makes the log of a topic ready; one that is there is kept as the topic's policy says now. */
+  void open(ActiveMQDestination topic) throws IOException {
     TopicOptions options = policies.options(topic);
     handle
         .gate()
@@ -101,8 +100,14 @@ public final class StoredTopicLog implements MessageLog {
     return topic.getQualifiedName();
   }
 
-  @Override
-  public CompletableFuture<Void> append(Message message) throws IOException {
+  /**
+   * Appends a message to the log of its destination: when its transaction is committed, or now when
+   * it has none. One that is there already, because its sender had no answer, is left out.
+   *
+   * @return done when the message can be read; for one of a transaction at once. It fails with an
+   *     {@link IOException}, and what depends on it must be quick
+   */
+  CompletableFuture<Void> append(Message message) throws IOException {
     TransactionId transaction = message.getTransactionId();
     if (transaction == null) {
       return appendNow(message);
@@ -117,8 +122,12 @@ public final class StoredTopicLog implements MessageLog {
     return CompletableFuture.completedFuture(null);
   }
 
-  @Override
-  public void appendAtCommit(Message message, Transaction transaction, Runnable published)
+  /**
+   * Appends a message when {@code transaction} commits.
+   *
+   * @param published called if messages become readable after the store's commit instead of with it
+   */
+  void appendAtCommit(Message message, Transaction transaction, Runnable published)
       throws IOException {
     // A pool thread that has sent a job's copy may go on with a client's while the job commits.
     Optional<FiredJob> job =
@@ -146,8 +155,13 @@ public final class StoredTopicLog implements MessageLog {
     }
   }
 
-  @Override
-  public TopicMessageStore appendingOnAdd(TopicMessageStore store, Consumer<Message> appended) {
+  /**
+   * A view of {@code store} that appends a non-transacted message in the commit that stores it for
+   * durable subscriptions.
+   *
+   * @param appended receives those messages; the caller appends all others
+   */
+  TopicMessageStore appendingOnAdd(TopicMessageStore store, Consumer<Message> appended) {
     TopicStoreAdapter topic = (TopicStoreAdapter) store;
     return new ProxyTopicMessageStore(store) {
       @Override
@@ -160,7 +174,7 @@ public final class StoredTopicLog implements MessageLog {
         try {
           entry = logged(message);
         } catch (IOException e) {
-          reportIfDeferred(context, message, e);
+          RefusalFilter.reportIfDeferred(context, message, e);
           throw e;
         }
         AtomicBoolean joined = new AtomicBoolean();
@@ -180,24 +194,14 @@ public final class StoredTopicLog implements MessageLog {
     };
   }
 
-  @Override
-  public void recover() throws IOException {
+  /** Completes the transactions that the previous run committed. Called before clients connect. */
+  void recover() throws IOException {
     staged.recover();
   }
 
-  @Override
-  public boolean publishPending() {
+  /** Publishes committed messages that are not readable yet; false if there was nothing to try. */
+  boolean publishPending() {
     return staged.retry();
-  }
-
-  @Override
-  public Optional<JMSException> asRefusal(Throwable failure) {
-    return Refusals.find(failure).map(Refusals::toJms);
-  }
-
-  @Override
-  public void reportIfDeferred(ConnectionContext context, Message message, Exception failure) {
-    RefusalFilter.reportIfDeferred(context, message, failure);
   }
 
   private CompletableFuture<Void> appendNow(Message message) throws IOException {
@@ -266,22 +270,21 @@ public final class StoredTopicLog implements MessageLog {
             : id + "@" + UUID.nameUUIDFromBytes(Bytes.utf8(name(origin)).toArray()));
   }
 
-  @Override
-  public TopicPage read(ActiveMQDestination topic, Seek after, int limit) throws IOException {
+  /** Returns the next messages, oldest first. Empty at the end of the log. */
+  TopicPage read(ActiveMQDestination topic, Seek after, int limit) throws IOException {
     return handle.gate().call(store -> store.topics().get(name(topic)).read(after, limit));
   }
 
-  @Override
-  public OptionalLong savedPosition(ActiveMQDestination topic, String consumer) throws IOException {
+  /** The position up to which a consumer has come, if it is stored. */
+  OptionalLong savedPosition(ActiveMQDestination topic, String consumer) throws IOException {
     return readers(topic).stream()
         .filter(reader -> reader.name().equals(consumer))
         .mapToLong(ReaderInfo::position)
         .findFirst();
   }
 
-  @Override
-  public void savePosition(ActiveMQDestination topic, String consumer, long position)
-      throws IOException {
+  /** Stores how far a consumer has come. That survives the death of the broker's process. */
+  void savePosition(ActiveMQDestination topic, String consumer, long position) throws IOException {
     handle
         .gate()
         .run(store -> {
@@ -291,13 +294,13 @@ public final class StoredTopicLog implements MessageLog {
         });
   }
 
-  @Override
-  public void forgetPosition(ActiveMQDestination topic, String consumer) throws IOException {
+  /** Forgets how far a consumer has come, if that is stored. */
+  void forgetPosition(ActiveMQDestination topic, String consumer) throws IOException {
     handle.gate().run(store -> store.topics().get(name(topic)).reader(consumer).remove());
   }
 
-  @Override
-  public List<String> savedConsumers(ActiveMQDestination topic) throws IOException {
+  /** The consumers whose position is stored. */
+  List<String> savedConsumers(ActiveMQDestination topic) throws IOException {
     return readers(topic).stream().map(ReaderInfo::name).toList();
   }
 
@@ -305,8 +308,8 @@ public final class StoredTopicLog implements MessageLog {
     return handle.gate().call(store -> store.topics().get(name(topic)).info().readers());
   }
 
-  @Override
-  public Message restore(StoredTopicMessage stored) throws IOException {
+  /** The message as it was sent, a new object each time. */
+  Message restore(StoredTopicMessage stored) throws IOException {
     Bytes header = stored.message().headers().get(JMS_HEADER);
     if (header == null) {
       throw new IOException(
@@ -317,5 +320,10 @@ public final class StoredTopicLog implements MessageLog {
     return handle
         .messages()
         .unmarshal(header, new ByteArrayInputStream(stored.message().value().toArray()));
+  }
+
+  /** A retry for one subscription is not logged again, because every reader would see it. */
+  static boolean takes(Message message) throws IOException {
+    return MessageCopies.recipient(message).isEmpty();
   }
 }

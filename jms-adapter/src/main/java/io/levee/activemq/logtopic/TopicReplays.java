@@ -27,11 +27,11 @@ final class TopicReplays {
 
   private final Destination topic;
   private final ActiveMQDestination destination;
-  private final MessageLog log;
+  private final StoredTopicLog log;
   private final ReplayingConsumers replaying;
   private final Map<ConsumerId, ConsumerReplay> replays = new ConcurrentHashMap<>();
 
-  TopicReplays(Destination topic, MessageLog log, ReplayingConsumers replaying) {
+  TopicReplays(Destination topic, StoredTopicLog log, ReplayingConsumers replaying) {
     this.topic = topic;
     this.destination = topic.getActiveMQDestination();
     this.log = log;

@@ -1,6 +1,7 @@
 package io.levee.activemq.migration;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.Reader;
 import java.io.Writer;
 import java.nio.ByteBuffer;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +42,16 @@ record FormerDirectory(Path path, List<Path> outside) {
 
   /** Precedes the part of a checksum for {@link #outside}, which earlier releases left out. */
   private static final String OUTSIDE = "+";
+
+  /** A record begins with its length and its type. */
+  private static final int HEADER_BYTES = 5;
+
+  private static final int COMMAND = 1;
+  private static final int BATCH = 2;
+  private static final int END = 0x2d714d61;
+
+  /** The commands for a trace, the producer audit and the map of acknowledgements. */
+  private static final Set<Integer> BOOKKEEPING = Set.of(0, 8, 9);
 
   FormerDirectory(Path path) {
     this(path, List.of());
@@ -87,6 +99,39 @@ record FormerDirectory(Path path, List<Path> outside) {
         .filter(file -> number(file) >= 0 && !file.endsWith(JournalBlocker.LINK))
         .filter(file -> !Files.isDirectory(file))
         .toList();
+  }
+
+  /**
+   * Whether the journals in {@code directory} hold only bookkeeping, as in a KahaDB or scheduler
+   * store that was only started and stopped. The store is not opened. Unreadable ones may hold
+   * more.
+   */
+  static boolean hasBlankJournals(Path directory) throws IOException {
+    for (Path journal : journals(directory)) {
+      if (!Files.isRegularFile(journal) || !Files.isReadable(journal) || !isBlank(journal)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean isBlank(Path journal) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(journal.toFile(), "r")) {
+      for (long at = 0; at + HEADER_BYTES <= file.length(); ) {
+        file.seek(at);
+        int length = file.readInt();
+        if (length == END || (length == 0 && at > 0)) {
+          break;
+        }
+        int type = file.read();
+        if (length < HEADER_BYTES
+            || !(type == BATCH || (type == COMMAND && BOOKKEEPING.contains(file.read())))) {
+          return false;
+        }
+        at += length;
+      }
+      return true;
+    }
   }
 
   /** In the order of their names; nothing where there is no directory. */

@@ -4,10 +4,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.apache.activemq.broker.scheduler.JobSchedulerStore;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.SubscriptionInfo;
 import org.apache.activemq.util.ByteSequence;
 
 /** The contents of a {@link FormerSource}, open while they are copied. */
@@ -24,7 +28,7 @@ interface FormerStore extends AutoCloseable {
   }
 
   /** Passes the messages of {@code queue} to {@code taker} in their order. */
-  void readQueue(ActiveMQQueue queue, CopyListener.Taker taker) throws Exception;
+  void readQueue(ActiveMQQueue queue, Taker taker) throws Exception;
 
   FormerTopic topic(ActiveMQTopic topic) throws Exception;
 
@@ -47,5 +51,33 @@ interface FormerStore extends AutoCloseable {
           "It has %d in-doubt XA transactions, including %s. Start the broker on that store and commit or roll them back first."
               .formatted(transactions.size(), transactions.stream().limit(3).toList()));
     }
+  }
+
+  /**
+   * A topic of a {@link FormerStore}. Pending messages may include some that a selector rejects.
+   */
+  interface FormerTopic {
+
+    List<SubscriptionInfo> subscriptions() throws Exception;
+
+    /** Whether {@link #subscriptions} have their true {@code noLocal} flag. */
+    default boolean keepsNoLocal() {
+      return true;
+    }
+
+    /** Passes every message to {@code taker}, oldest first. */
+    void readAll(Taker taker) throws Exception;
+
+    /** Passes the messages that are pending for {@code subscription}, oldest first. */
+    void readPending(SubscriptionInfo subscription, Taker taker) throws Exception;
+
+    Optional<MessageId> firstPending(SubscriptionInfo subscription) throws Exception;
+
+    int pendingCount(SubscriptionInfo subscription) throws Exception;
+  }
+
+  /** Does something with a message. */
+  interface Taker {
+    void take(Message message) throws Exception;
   }
 }

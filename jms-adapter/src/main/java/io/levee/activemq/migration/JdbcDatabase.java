@@ -49,9 +49,7 @@ record JdbcDatabase(DataSource source, Duration connectTimeout, Duration queryTi
   /** Tries once. Pools and drivers may wait forever, and the login timeout is not ours to set. */
   Connection connect() throws IOException {
     CompletableFuture<Connection> connecting = new CompletableFuture<>();
-    Thread thread = new Thread(() -> connect(connecting), "levee-jdbc-connect");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().daemon().name("levee-jdbc-connect").start(() -> connect(connecting));
     try {
       return connecting.orTimeout(connectTimeout.toMillis(), TimeUnit.MILLISECONDS).get();
     } catch (ExecutionException e) {

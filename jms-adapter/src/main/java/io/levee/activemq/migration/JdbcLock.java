@@ -30,11 +30,8 @@ final class JdbcLock {
   private final Statements statements;
   private final Duration period;
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread thread = new Thread(work, "levee-jdbc-lock");
-        thread.setDaemon(true);
-        return thread;
-      });
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("levee-jdbc-lock").factory());
   private Connection connection; // null while the lock is not held
 
   private JdbcLock(JdbcDatabase database, Statements statements, Duration period) {

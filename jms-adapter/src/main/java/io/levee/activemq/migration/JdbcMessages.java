@@ -125,18 +125,18 @@ final class JdbcMessages {
         .mapToLong(index -> ids[index]);
   }
 
-  void readAll(CopyListener.Taker taker) throws Exception {
+  void readAll(FormerStore.Taker taker) throws Exception {
     read(ids, taker);
   }
 
   /** Passes the messages with the ascending ids {@code chosen} to {@code taker}. */
-  void read(long[] chosen, CopyListener.Taker taker) throws Exception {
+  void read(long[] chosen, FormerStore.Taker taker) throws Exception {
     if (chosen.length > 0) {
       tables.database().transact(connection -> read(connection, chosen, taker));
     }
   }
 
-  private void read(Connection connection, long[] chosen, CopyListener.Taker taker)
+  private void read(Connection connection, long[] chosen, FormerStore.Taker taker)
       throws Exception {
     int start = 0;
     while (start < chosen.length) {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.FileSystemSupport;
 import java.io.FileNotFoundException;
@@ -12,6 +14,10 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import org.apache.activemq.broker.BrokerService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes KahaDB refuse a directory, without changing the contents of its files.
@@ -47,6 +53,8 @@ final class JournalBlocker {
 
   private static final String UNFINISHED = "RETIRED-unfinished";
   private static final byte[] FILE_CONTENT = ("See " + NOTICE + "\n").getBytes(UTF_8);
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private JournalBlocker() {}
 
@@ -92,6 +100,53 @@ final class JournalBlocker {
   static boolean isBlocked(Path directory) {
     Path journal = directory.resolve(LINK);
     return Files.isDirectory(journal) || journal.toFile().length() == FILE_CONTENT.length;
+  }
+
+  /**
+   * Blocks the other directories that are retired with a source. In {@code data/kahadb}, ActiveMQ's
+   * own {@code activemq.xml} would start an empty broker. The scheduler's would fire its old jobs
+   * again after a rollback.
+   *
+   * <p>One that holds another store is not blocked. {@code broker} may be null.
+   */
+  static void blockOthers(BrokerService broker, Path storeDirectory) {
+    if (broker == null) {
+      return;
+    }
+    try {
+      blockScheduler(broker, storeDirectory);
+      blockDefault(
+          broker.getDataDirectoryFile().toPath().toAbsolutePath().resolve("kahadb"),
+          storeDirectory);
+    } catch (IOException e) { // where a marker cannot be written, KahaDB cannot write either
+      LOG.warn("Cannot retire the scheduler's or the default KahaDB directory: {}", e.toString());
+    }
+  }
+
+  private static void blockScheduler(BrokerService broker, Path storeDirectory) throws IOException {
+    Optional<FormerDirectory> jobs = UnreadJournals.scheduler(broker);
+    if (jobs.isPresent()
+        && !isBlocked(jobs.get().path())
+        && jobs.get().target().isPresent()
+        // A jobSchedulerStore of the user's may go on using that directory.
+        && (!broker.isSchedulerSupport()
+            || broker.getJobSchedulerStore() instanceof StoredJobSchedulers)) {
+      block(jobs.get(), storeDirectory);
+    }
+  }
+
+  private static void blockDefault(Path path, Path storeDirectory) throws IOException {
+    FormerDirectory directory = new FormerDirectory(path);
+    if (isBlocked(path)) {
+      return;
+    }
+    if (directory.isUsed() || storeDirectory.normalize().startsWith(path.normalize())) {
+      LOG.warn(
+          "{} holds another store and is not retired. ActiveMQ's default configuration would start on it.",
+          path);
+    } else {
+      block(directory, storeDirectory);
+    }
   }
 
   private static void mark(Path store, Path notice, List<Marker> markers) throws IOException {

@@ -1,11 +1,13 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.host.FormerStoreMembers;
+import io.levee.activemq.migration.FormerStore.FormerTopic;
 import io.levee.activemq.schema.ScheduledPayload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -16,6 +18,10 @@ import org.apache.activemq.broker.scheduler.JobSchedulerStore;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.SubscriptionInfo;
+import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.TopicMessageStore;
@@ -140,7 +146,7 @@ final class KahaDbReader implements FormerStore {
   }
 
   @Override
-  public void readQueue(ActiveMQQueue queue, CopyListener.Taker taker) throws Exception {
+  public void readQueue(ActiveMQQueue queue, Taker taker) throws Exception {
     MessageStore store = adapter.createQueueMessageStore(queue);
     store.start();
     store.recover(new CopyListener(taker));
@@ -176,5 +182,82 @@ final class KahaDbReader implements FormerStore {
   @Override
   public String toString() {
     return adapter.toString();
+  }
+
+  /** Reads a topic through KahaDB's started store. */
+  private record KahaDbTopic(TopicMessageStore store) implements FormerTopic {
+
+    @Override
+    public List<SubscriptionInfo> subscriptions() throws IOException {
+      return List.of(store.getAllSubscriptions());
+    }
+
+    @Override
+    public void readAll(Taker taker) throws Exception {
+      store.recover(new CopyListener(taker));
+    }
+
+    @Override
+    public void readPending(SubscriptionInfo subscription, Taker taker) throws Exception {
+      store.recoverSubscription(
+          subscription.getClientId(), subscription.getSubscriptionName(), new CopyListener(taker));
+    }
+
+    /**
+     * KahaDB would dispatch to a subscription with {@code noLocal} what its own connection has
+     * sent, which only the count leaves out. If others' messages are pending too, it gets its own
+     * with them, as from KahaDB.
+     */
+    @Override
+    public Optional<MessageId> firstPending(SubscriptionInfo subscription) throws Exception {
+      if (subscription.isNoLocal() && pendingCount(subscription) == 0) {
+        return Optional.empty();
+      }
+      List<MessageId> first = new ArrayList<>();
+      store.recoverNextMessages(
+          subscription.getClientId(),
+          subscription.getSubscriptionName(),
+          1,
+          new CopyListener(message -> first.add(message.getMessageId())));
+      store.resetBatching(subscription.getClientId(), subscription.getSubscriptionName());
+      return first.stream().findFirst();
+    }
+
+    @Override
+    public int pendingCount(SubscriptionInfo subscription) throws IOException {
+      return store.getMessageCount(subscription.getClientId(), subscription.getSubscriptionName());
+    }
+  }
+
+  /** Takes every message of a store. */
+  private static final class CopyListener implements MessageRecoveryListener {
+
+    private final Taker taker;
+
+    CopyListener(Taker taker) {
+      this.taker = taker;
+    }
+
+    @Override
+    public boolean recoverMessage(Message message) throws Exception {
+      taker.take(message);
+      return true;
+    }
+
+    @Override
+    public boolean recoverMessageReference(MessageId id) {
+      throw new UnsupportedOperationException(
+          "Cannot copy a message reference without its message: " + id);
+    }
+
+    @Override
+    public boolean hasSpace() {
+      return true;
+    }
+
+    @Override
+    public boolean isDuplicate(MessageId id) {
+      return false;
+    }
   }
 }

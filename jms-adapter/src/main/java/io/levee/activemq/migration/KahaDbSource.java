@@ -69,7 +69,7 @@ final class KahaDbSource implements FormerSource {
     for (Path other : List.of(root, root.resolve("txStore"))) {
       if (opened > 0
           && FormerDirectory.changedAtMillis(List.of(other)) > opened
-          && BlankJournals.in(other)) {
+          && FormerDirectory.hasBlankJournals(other)) {
         return directory().hasMarkedTime();
       }
     }

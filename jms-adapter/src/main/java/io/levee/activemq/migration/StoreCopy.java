@@ -490,7 +490,7 @@ public final class StoreCopy implements AutoCloseable {
         }
         source.retire(checksum, storeDirectory);
       }
-      OtherDirectories.block(broker, storeDirectory);
+      JournalBlocker.blockOthers(broker, storeDirectory);
       new UnusedCopy(storeDirectory).end();
     } catch (Exception e) {
       throw cannotRetire(e instanceof FileSystemException ? e + "." : e.getMessage(), e);

@@ -2,6 +2,8 @@ package io.levee.activemq.migration;
 
 import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.destination.TopicStoreAdapter;
+import io.levee.activemq.migration.ContentCopy.CopyBatch;
+import io.levee.activemq.migration.FormerStore.FormerTopic;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.store.Bytes;

@@ -106,7 +106,7 @@ public final class UnreadJournals {
   List<Path> relevant(Collection<Path> directories) throws IOException {
     List<Path> unread = new ArrayList<>();
     for (Path directory : directories) {
-      if (!BlankJournals.in(directory) && !isIgnored(real(directory))) {
+      if (!FormerDirectory.hasBlankJournals(directory) && !isIgnored(real(directory))) {
         unread.add(directory);
       }
     }

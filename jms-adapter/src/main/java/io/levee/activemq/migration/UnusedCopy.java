@@ -92,7 +92,7 @@ public final class UnusedCopy {
       }
       LOG.info("Retired {}. No broker can start on it.", source.path());
     }
-    OtherDirectories.block(broker, storeDirectory);
+    JournalBlocker.blockOthers(broker, storeDirectory);
     end();
   }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import org.apache.activemq.broker.scheduler.Job;
+import org.apache.activemq.broker.scheduler.JobSupport;
 
 /**
  * The jobs that are due between two times, read while somebody walks over them: one page is in
@@ -90,7 +91,7 @@ final class JobList extends AbstractList<Job> {
         page = read.items().stream().filter(this::isNew).iterator();
         more = read.more();
         if (more) {
-          next = next.after(read.items().get(read.items().size() - 1).key().job());
+          next = next.after(read.items().getLast().key().job());
         }
       } catch (IOException e) {
         throw new UncheckedIOException("Cannot list the scheduled jobs", e);
@@ -109,6 +110,90 @@ final class JobList extends AbstractList<Job> {
         throw new NoSuchElementException();
       }
       return new ListedJob(page.next(), table);
+    }
+  }
+
+  /** A job as the broker shows it to people. */
+  private static final class ListedJob implements Job {
+
+    private final DueJob due;
+    private final JobTable table;
+    private String destinationName;
+
+    ListedJob(DueJob due, JobTable table) {
+      this.due = due;
+      this.table = table;
+    }
+
+    @Override
+    public String getJobId() {
+      return due.job().id();
+    }
+
+    @Override
+    public int getRepeat() {
+      return due.job().repeat();
+    }
+
+    @Override
+    public long getStart() {
+      return due.job().startMillis();
+    }
+
+    @Override
+    public long getDelay() {
+      return due.job().delayMillis();
+    }
+
+    @Override
+    public long getPeriod() {
+      return due.job().periodMillis();
+    }
+
+    @Override
+    public String getCronEntry() {
+      return due.job().cron();
+    }
+
+    @Override
+    public byte[] getPayload() {
+      return due.job().payload().toArray();
+    }
+
+    @Override
+    public String getStartTime() {
+      return JobSupport.getDateTime(getStart());
+    }
+
+    @Override
+    public String getNextExecutionTime() {
+      return JobSupport.getDateTime(due.key().dueAtMillis());
+    }
+
+    /** How often it was fired until now, and not until it was listed: a program may watch it. */
+    @Override
+    public int getExecutionCount() {
+      try {
+        return table.find(getJobId()).orElse(due.job()).fired();
+      } catch (IOException e) {
+        return due.job().fired();
+      }
+    }
+
+    /** The broker reads it from the payload and sets it. */
+    @Override
+    public String getDestinationName() {
+      return destinationName;
+    }
+
+    @Override
+    public void setDestinationName(String destinationName) {
+      this.destinationName = destinationName;
+    }
+
+    @Override
+    public String toString() {
+      return "Job " + getJobId() + ", due " + getNextExecutionTime();
     }
   }
 }

@@ -259,7 +259,7 @@ public final class JobTable {
           CommitDurability.SYNC);
       more = page.more();
       if (more) {
-        request = request.after(page.items().get(page.items().size() - 1).key().job());
+        request = request.after(page.items().getLast().key().job());
       }
     }
   }

@@ -5,6 +5,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import org.apache.activemq.command.SubscriptionInfo;
+import org.apache.activemq.util.SubscriptionKey;
 
 /** The one place that turns the broker's durable subscriptions into stored ones and back. */
 public final class JmsSubscriptions {
@@ -28,6 +29,10 @@ public final class JmsSubscriptions {
 
   public static Bytes name(SubscriptionInfo subscription) {
     return name(subscription.getClientId(), subscription.getSubscriptionName());
+  }
+
+  public static Bytes name(SubscriptionKey key) {
+    return name(key.getClientId(), key.getSubscriptionName());
   }
 
   /**

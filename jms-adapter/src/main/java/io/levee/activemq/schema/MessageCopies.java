@@ -199,17 +199,6 @@ public final class MessageCopies {
   }
 
   /**
-   * Adds {@code message} to {@code target} from outside the store, and keeps its origin. It gets
-   * another id only if the target has its own. The caller decides whether it is a true duplicate.
-   */
-  public void add(Message message, ActiveMQDestination target) throws IOException {
-    Kind kind = kind(message, message.getDestination());
-    claim(message, Origin.of(message.getDestination()), target, false);
-    message.setDestination(target);
-    mark(message, kind);
-  }
-
-  /**
    * Makes {@code message} a retry for the durable subscription {@code source}, which a job sends
    * later. It keeps its redelivery count.
    */

@@ -30,9 +30,7 @@ public record Origin(ActiveMQDestination destination, Optional<Bytes> subscripti
   public static Origin of(ActiveMQDestination destination, Subscription consumer) {
     if (consumer instanceof DurableTopicSubscription durable) {
       SubscriptionKey key = durable.getSubscriptionKey();
-      return new Origin(
-          destination,
-          Optional.of(JmsSubscriptions.name(key.getClientId(), key.getSubscriptionName())));
+      return new Origin(destination, Optional.of(JmsSubscriptions.name(key)));
     }
     return consumer != null && destination.isTopic()
         ? new Origin(destination, Optional.of(NON_DURABLE))

@@ -3,12 +3,16 @@ package io.levee.activemq.transaction;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.host.ReplyInterceptor;
+import io.levee.activemq.limit.DerivedContext;
+import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.Connection;
@@ -19,6 +23,7 @@ import org.apache.activemq.command.ExceptionResponse;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.ProducerAck;
 import org.apache.activemq.command.Response;
+import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
 
@@ -205,6 +210,102 @@ public final class PostponableSend {
                 "Producer flow control held a send to %s for %d s after the commit was requested. Retry when the consumers have caught up, commit more often, or raise the memory limit."
                     .formatted(message.getDestination(), limit.toSeconds())));
       }
+    }
+  }
+
+  /**
+   * The producer's context for one {@link PostponableSend}. A destination reads the transaction of
+   * a postponed send from it. By then the connection's own context has no transaction, or that of
+   * another send.
+   */
+  private static final class SendContext extends DerivedContext {
+
+    private final PostponableSend send;
+
+    SendContext(ConnectionContext original, PostponableSend send) {
+      super(original, send.transaction());
+      this.send = send;
+    }
+
+    PostponableSend send() {
+      return send;
+    }
+
+    /**
+     * A queue reuses the context for advisories after the commit, which must not join the
+     * transaction.
+     */
+    @Override
+    public Transaction getTransaction() {
+      Transaction current = super.getTransaction();
+      return send.isFinished() && send.transaction().equals(current) ? null : current;
+    }
+
+    /** A destination calls this when it postpones its copy, before that copy can run. */
+    @Override
+    public void setDontSendReponse(boolean postponed) {
+      if (postponed) {
+        send.copyPostponed(droppableIn().map(DestinationSettings::timeoutMillis).orElse(0L));
+      }
+    }
+
+    @Override
+    public Connection getConnection() {
+      return send.hasPostponedCopies()
+          ? send.replyInterceptor(droppableIn().isPresent())
+          : super.getConnection();
+    }
+
+    @Override
+    public ConnectionContext copy() {
+      return new SendContext(original(), send);
+    }
+  }
+
+  /**
+   * The sends of one transaction that flow control has postponed. It is registered as a
+   * synchronization, so it is released when the transaction ends. All instances are equal, so that
+   * a transaction can look up its own.
+   */
+  static final class PostponedSends extends Synchronization {
+
+    /**
+     * How long a commit waits for each send. The wait must be bounded: it blocks the connection,
+     * whose own consumers may be the ones that have to free space.
+     */
+    private static final Duration WAIT = Duration.ofSeconds(5);
+
+    private static final PostponedSends ANY = new PostponedSends();
+
+    private final Queue<PostponableSend> sends = new ConcurrentLinkedQueue<>();
+
+    private PostponedSends() {}
+
+    static void add(Transaction transaction, PostponableSend send) {
+      if (transaction.findMatching(ANY) == null) {
+        transaction.addSynchronization(new PostponedSends());
+      }
+      // Two connections of one XA branch may both have added one. The lookup finds the first.
+      ((PostponedSends) transaction.findMatching(ANY)).sends.add(send);
+    }
+
+    /** Returns when the transaction has all of its sends or is marked for rollback. */
+    static void await(Transaction transaction) throws InterruptedException {
+      if (transaction.findMatching(ANY) instanceof PostponedSends postponed) {
+        for (PostponableSend send : postponed.sends) {
+          send.await(WAIT);
+        }
+      }
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof PostponedSends;
+    }
+
+    @Override
+    public int hashCode() {
+      return PostponedSends.class.hashCode();
     }
   }
 }

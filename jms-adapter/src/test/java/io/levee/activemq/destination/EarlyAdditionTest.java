@@ -35,8 +35,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A queue hands out messages before they are stored; nobody else can tell. */
 final class EarlyAdditionTest extends QueueCase {
 
+  /** A connection that has come back after a failover. */
+  private final ConnectionContext again = new ConnectionContext();
+
   @BeforeEach
   void open() throws Exception {
+    again.setReconnect(true);
     queue = started.queue("orders");
     listen();
   }
@@ -193,8 +197,7 @@ final class EarlyAdditionTest extends QueueCase {
 
   @Test
   void whatAClientMayHaveSentBeforeIsHandedOutOnlyOnceItIsKnownToBeNew() throws Exception {
-    ConnectionContext again = new ConnectionContext();
-    again.setReconnect(true);
+
     send(CONTEXT, message(QUEUE, 1)).get();
 
     assertThat(send(again, message(QUEUE, 1)).isDone()).isTrue();
@@ -205,8 +208,7 @@ final class EarlyAdditionTest extends QueueCase {
 
   @Test
   void whatIsSentAgainWhileTheFirstIsNotStoredIsOneMessage() throws Exception {
-    ConnectionContext again = new ConnectionContext();
-    again.setReconnect(true);
+
     Future<Object> first = send(CONTEXT, message(QUEUE, 1));
 
     assertThat(send(again, message(QUEUE, 1)).isDone()).isTrue();
@@ -232,8 +234,7 @@ final class EarlyAdditionTest extends QueueCase {
 
   @Test
   void whatAClientSendsAgainIsOneMessageAlsoWhenTheStoreHasForgottenItsProducer() throws Exception {
-    ConnectionContext again = new ConnectionContext();
-    again.setReconnect(true);
+
     Message message = message(QUEUE, 1);
     send(CONTEXT, message).get();
     handle(started.adapter()).gate().run(EarlyAdditionTest::rememberOtherProducers);

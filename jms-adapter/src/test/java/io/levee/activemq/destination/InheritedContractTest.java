@@ -8,44 +8,30 @@ import static io.levee.activemq.StartedAdapter.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.RecordingRecoveryListener;
-import io.levee.activemq.StartedAdapter;
-import java.nio.file.Path;
 import java.util.concurrent.Future;
-import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.SubscriptionInfo;
 import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.TopicMessageStore;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What the stores of queues and topics do where they add nothing to what the broker brings. */
-final class InheritedContractTest {
+final class InheritedContractTest extends QueueCase {
 
-  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
   private static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
 
-  private StartedAdapter started;
-  private MessageStore queue;
   private TopicMessageStore topic;
 
   @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
-    started = new StartedAdapter(directory);
-    queue = started.queue("orders");
+  void start() throws Exception {
+
     topic = started.topic("prices");
     for (String name : new String[] {"a", "b"}) {
       SubscriptionInfo subscription = new SubscriptionInfo("client", name);
       subscription.setDestination(TOPIC);
       topic.addSubscription(subscription, false);
     }
-  }
-
-  @AfterEach
-  void stop() {
-    started.close();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static io.levee.activemq.StartedAdapter.ack;
 import static io.levee.activemq.StartedAdapter.id;
 import static io.levee.activemq.StartedAdapter.message;
 import static io.levee.activemq.StartedAdapter.sendAll;
+import static io.levee.activemq.StartedAdapter.sendWithPriority;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.RecordingRecoveryListener;
@@ -172,13 +173,10 @@ final class QueueContractTest extends QueueCase {
       int from = 1 + sender * 50;
       senders.add(() -> sendAll(queue, from, from + 49));
     }
-    ExecutorService threads = Executors.newFixedThreadPool(senders.size());
-    try {
+    try (ExecutorService threads = Executors.newFixedThreadPool(senders.size())) {
       for (Future<MessageStore> sent : threads.invokeAll(senders)) {
         sent.get();
       }
-    } finally {
-      threads.shutdown();
     }
     assertThat(announced)
         .extracting(added -> (Long) added.message.getMessageId().getFutureOrSequenceLong())
@@ -314,12 +312,12 @@ final class QueueContractTest extends QueueCase {
   void urgentMessagesAreServedFirstAlsoWhenTheyComeLate() throws Exception {
     queue.setPrioritizedMessages(true);
     queue.start();
-    sendWithPriority(1, 4);
-    sendWithPriority(2, 1);
-    sendWithPriority(3, 7);
-    sendWithPriority(4, 9);
+    sendWithPriority(queue, 1, 4);
+    sendWithPriority(queue, 2, 1);
+    sendWithPriority(queue, 3, 7);
+    sendWithPriority(queue, 4, 9);
     assertThat(next(3)).containsExactly(3L, 4L, 1L);
-    sendWithPriority(5, 8);
+    sendWithPriority(queue, 5, 8);
     assertThat(next(3)).containsExactly(5L, 2L);
   }
 
@@ -327,11 +325,11 @@ final class QueueContractTest extends QueueCase {
   void messagesStoredWithPriorityAreServedAfterItIsSwitchedOff() throws Exception {
     queue.setPrioritizedMessages(true);
     queue.start();
-    sendWithPriority(1, 9);
-    sendWithPriority(2, 0);
+    sendWithPriority(queue, 1, 9);
+    sendWithPriority(queue, 2, 0);
     started.restart();
     queue = started.queue("orders");
-    sendWithPriority(3, 9);
+    sendWithPriority(queue, 3, 9);
     assertThat(next(10)).containsExactly(1L, 3L, 2L);
   }
 
@@ -356,11 +354,5 @@ final class QueueContractTest extends QueueCase {
     transactions.commit(branch, true, null, null);
 
     assertThat(next(10)).containsExactly(1L);
-  }
-
-  private void sendWithPriority(int number, int priority) throws Exception {
-    Message message = message(QUEUE, number);
-    message.setPriority((byte) priority);
-    queue.addMessage(CONTEXT, message);
   }
 }

@@ -3,44 +3,26 @@ package io.levee.activemq.destination;
 import static io.levee.activemq.StartedAdapter.CONTEXT;
 import static io.levee.activemq.StartedAdapter.ack;
 import static io.levee.activemq.StartedAdapter.id;
-import static io.levee.activemq.StartedAdapter.message;
 import static io.levee.activemq.StartedAdapter.sendAll;
+import static io.levee.activemq.StartedAdapter.sendWithPriority;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.RecordingRecoveryListener;
-import io.levee.activemq.StartedAdapter;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.command.Message;
 import org.apache.activemq.store.MessageRecoveryContext;
-import org.apache.activemq.store.MessageStore;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Ranges of messages, as the broker's command for backups asks for them. */
-final class RangeRecoveryTest {
-
-  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
-
-  private StartedAdapter started;
-  private MessageStore queue;
+final class RangeRecoveryTest extends QueueCase {
 
   @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
-    started = new StartedAdapter(directory);
-    queue = started.queue("orders");
+  void start() throws Exception {
+
     sendAll(queue, 1, 9);
     queue.removeMessage(CONTEXT, ack(QUEUE, id(3), null));
-  }
-
-  @AfterEach
-  void stop() {
-    started.close();
   }
 
   private List<Long> range(UnaryOperator<MessageRecoveryContext.Builder> wanted) throws Exception {
@@ -91,9 +73,7 @@ final class RangeRecoveryTest {
   @Test
   void aRangeGoesThroughEveryBand() throws Exception {
     queue.setPrioritizedMessages(true);
-    Message urgent = message(QUEUE, 10);
-    urgent.setPriority((byte) 9);
-    queue.addMessage(CONTEXT, urgent);
+    sendWithPriority(queue, 10, 9);
 
     assertThat(range(wanted -> wanted.startMessageId(name(8)))).containsExactly(10L, 8L, 9L);
     assertThat(range(wanted -> wanted.startMessageId(name(8)).endMessageId(name(9))))
@@ -107,8 +87,6 @@ final class RangeRecoveryTest {
     assertThat(range(wanted -> wanted.useDedicatedCursor(false).maxMessageCountReturned(2)))
         .containsExactly(1L, 2L);
 
-    RecordingRecoveryListener page = new RecordingRecoveryListener();
-    queue.recoverNextMessages(1, page);
-    assertThat(page.numbers()).containsExactly(4L);
+    assertThat(next(1)).containsExactly(4L);
   }
 }

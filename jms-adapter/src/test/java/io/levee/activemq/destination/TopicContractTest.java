@@ -5,11 +5,11 @@ import static io.levee.activemq.StartedAdapter.ack;
 import static io.levee.activemq.StartedAdapter.id;
 import static io.levee.activemq.StartedAdapter.message;
 import static io.levee.activemq.StartedAdapter.sendAll;
+import static io.levee.activemq.StartedAdapter.sendWithPriority;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.activemq.AdapterCase;
 import io.levee.activemq.RecordingRecoveryListener;
-import io.levee.activemq.StartedAdapter;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,28 +20,19 @@ import org.apache.activemq.command.SubscriptionInfo;
 import org.apache.activemq.store.MessageStoreSubscriptionStatistics;
 import org.apache.activemq.store.TopicMessageStore;
 import org.apache.activemq.util.SubscriptionKey;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What a broker's topic and its durable subscriptions rely on. */
-final class TopicContractTest {
+final class TopicContractTest extends AdapterCase {
 
   private static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
 
-  private StartedAdapter started;
   private TopicMessageStore topic;
 
   @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
-    started = new StartedAdapter(directory);
+  void start() throws Exception {
     topic = started.topic("prices");
-  }
-
-  @AfterEach
-  void stop() {
-    started.close();
   }
 
   private void subscribe(String name, boolean retroactive) throws Exception {
@@ -195,11 +186,11 @@ final class TopicContractTest {
   void urgentMessagesAreServedFirstAlsoWhenTheyComeLate() throws Exception {
     topic.setPrioritizedMessages(true);
     subscribe("a", false);
-    sendWithPriority(1, 4);
-    sendWithPriority(2, 1);
-    sendWithPriority(3, 7);
+    sendWithPriority(topic, 1, 4);
+    sendWithPriority(topic, 2, 1);
+    sendWithPriority(topic, 3, 7);
     assertThat(next("a", 2)).containsExactly(3L, 1L);
-    sendWithPriority(4, 9);
+    sendWithPriority(topic, 4, 9);
     assertThat(next("a", 2)).containsExactly(4L, 2L);
     topic.resetBatching("client", "a");
     assertThat(next("a", 10)).containsExactly(3L, 4L, 1L, 2L);
@@ -213,12 +204,6 @@ final class TopicContractTest {
 
     assertThat(next("a", 4, new RecordingRecoveryListener(any -> true, 0))).containsExactly(1L);
     assertThat(next("a", 4, new RecordingRecoveryListener(any -> true, 0))).containsExactly(2L);
-  }
-
-  private void sendWithPriority(int number, int priority) throws Exception {
-    Message message = message(TOPIC, number);
-    message.setPriority((byte) priority);
-    topic.addMessage(CONTEXT, message);
   }
 
   @Test

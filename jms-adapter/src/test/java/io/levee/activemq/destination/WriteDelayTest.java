@@ -2,6 +2,7 @@ package io.levee.activemq.destination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.activemq.destination.DelayedWrites.WriteDelay;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -2,33 +2,17 @@ package io.levee.activemq.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.activemq.AdapterCase;
 import io.levee.activemq.AdapterInternals;
-import io.levee.activemq.StartedAdapter;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.apache.activemq.command.ConnectionId;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-final class FenceTableTest {
+final class FenceTableTest extends AdapterCase {
   private static final int CAPACITY = 20;
-
-  private StartedAdapter started;
-
-  @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
-    started = new StartedAdapter(directory);
-  }
-
-  @AfterEach
-  void stop() {
-    started.close();
-  }
 
   @Test
   void aFenceSurvivesARestartUntilItIsDeleted() throws Exception {

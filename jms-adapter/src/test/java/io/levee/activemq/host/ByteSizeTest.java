@@ -26,13 +26,13 @@ final class ByteSizeTest {
     "' 7b ', 7"
   })
   void aNumberWithAUnitIsRead(String text, long bytes) {
-    assertThat(ByteSize.parse("diskReserve", text)).isEqualTo(bytes);
+    assertThat(PropertyText.bytes("diskReserve", text)).isEqualTo(bytes);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "mb", "-1", "1.5", "12 apples", "1e9"})
   void anythingElseIsRefusedWithTheNameOfTheProperty(String text) {
-    assertThatThrownBy(() -> ByteSize.parse("diskReserve", text))
+    assertThatThrownBy(() -> PropertyText.bytes("diskReserve", text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("diskReserve")
         .hasMessageContaining("'" + text + "'");
@@ -40,7 +40,7 @@ final class ByteSizeTest {
 
   @Test
   void aNumberThatDoesNotFitIsRefused() {
-    assertThatThrownBy(() -> ByteSize.parse("diskReserve", "999999999999999tb"))
+    assertThatThrownBy(() -> PropertyText.bytes("diskReserve", "999999999999999tb"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("diskReserve: '999999999999999tb' is too large");
   }

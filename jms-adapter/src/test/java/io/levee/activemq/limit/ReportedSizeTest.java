@@ -42,15 +42,18 @@ final class ReportedSizeTest {
     return new StoreStatus(1, 1, 1, taken, free, reserve, "");
   }
 
+  /** Without unwritten messages and jobs. */
+  private long reported(StoreStatus status) {
+    return size.of(status, 0, 0, () -> LIMIT + 1);
+  }
+
   /** A broker asks for the size with its limits locked; a console asks for it without. */
   @Test
   void whoAsksForTheSizeKeepsNobodyFromIt() throws Exception {
     StoreStatus full = status(7, 0, MIB);
-    store.atWork =
-        () -> CompletableFuture.supplyAsync(() -> size.of(full, 0, 0, () -> LIMIT + 1)).join();
+    store.atWork = () -> CompletableFuture.supplyAsync(() -> reported(full)).join();
 
-    CompletableFuture<Long> told =
-        CompletableFuture.supplyAsync(() -> size.of(full, 0, 0, () -> LIMIT + 1));
+    CompletableFuture<Long> told = CompletableFuture.supplyAsync(() -> reported(full));
 
     assertThat(told.get(1, TimeUnit.MINUTES)).isEqualTo(LIMIT);
   }
@@ -75,15 +78,11 @@ final class ReportedSizeTest {
 
   @Test
   void aStoreHasReachedItsLimitShortlyBeforeTheReserve() {
-    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0, 0, () -> LIMIT + 1)).isEqualTo(7);
-    assertThat(size.of(status(7, 576 * MIB - 1, 512 * MIB), 0, 0, () -> LIMIT + 1))
-        .isEqualTo(LIMIT);
-    assertThat(size.of(status(LIMIT + 1, 0, 512 * MIB), 0, 0, () -> LIMIT + 1))
-        .isEqualTo(LIMIT + 1);
-    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0, 0, () -> LIMIT + 1)).isEqualTo(7);
-    assertThat(size.of(status(7, 0, 0), 0, 0, () -> LIMIT + 1))
-        .as("without a reserve")
-        .isEqualTo(7);
+    assertThat(reported(status(7, 576 * MIB, 512 * MIB))).isEqualTo(7);
+    assertThat(reported(status(7, 576 * MIB - 1, 512 * MIB))).isEqualTo(LIMIT);
+    assertThat(reported(status(LIMIT + 1, 0, 512 * MIB))).isEqualTo(LIMIT + 1);
+    assertThat(reported(status(7, 576 * MIB, 512 * MIB))).isEqualTo(7);
+    assertThat(reported(status(7, 0, 0))).as("without a reserve").isEqualTo(7);
   }
 
   @Test
@@ -103,8 +102,6 @@ final class ReportedSizeTest {
 
   @Test
   void aStoreThatHasFailedIsNotAFullOne() {
-    assertThat(
-            size.of(new StoreStatus(1, 1, 1, 0, 0, MIB, "a write failed"), 0, 0, () -> LIMIT + 1))
-        .isZero();
+    assertThat(reported(new StoreStatus(1, 1, 1, 0, 0, MIB, "a write failed"))).isZero();
   }
 }

@@ -2,121 +2,91 @@ package io.levee.activemq.logtopic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.activemq.AdapterCase;
+import io.levee.activemq.AdapterInternals;
+import io.levee.activemq.destination.StoreHandle;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
 import io.levee.store.topic.Seek;
-import io.levee.store.topic.StoredTopicMessage;
-import io.levee.store.topic.TopicPage;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicOptions;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.ConsumerId;
-import org.apache.activemq.command.Message;
-import org.apache.activemq.command.SessionId;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** How far a consumer has come, whatever it acknowledges and whatever it did not want. */
-final class ReplayCursorTest {
+final class ReplayCursorTest extends AdapterCase {
 
   private static final ActiveMQTopic NEWS = new ActiveMQTopic("news");
+  private static final ConsumerId CONSUMER = new ConsumerId("lost:1:1");
 
-  private final SavedPosition log = new SavedPosition();
+  private StoredTopicLog log;
 
-  /** A log that ends with position 7, and the position of one consumer. */
-  private static final class SavedPosition implements MessageLog {
-    private OptionalLong position = OptionalLong.empty();
+  /** A log that ends with position 7. */
+  @BeforeEach
+  void openLog() throws IOException {
+    StoreHandle handle = AdapterInternals.handle(started.adapter());
+    handle.gate().run(store -> store.topics().create("topic://news", TopicOptions.KEEP_ALL));
+    log = new StoredTopicLog(handle, null, null);
+    append(7);
+  }
 
-    @Override
-    public OptionalLong savedPosition(ActiveMQDestination topic, String consumer) {
-      return position;
-    }
+  private void append(int count) throws IOException {
+    List<TopicMessage> messages = Collections.nCopies(count, TopicMessage.of(Bytes.EMPTY));
+    AdapterInternals.handle(started.adapter())
+        .gate()
+        .run(store ->
+            store.topics().get("topic://news").append(messages, CommitDurability.BUFFERED));
+  }
 
-    @Override
-    public void savePosition(ActiveMQDestination topic, String consumer, long position) {
-      this.position = OptionalLong.of(position);
-    }
-
-    @Override
-    public void forgetPosition(ActiveMQDestination topic, String consumer) {
-      position = OptionalLong.empty();
-    }
-
-    @Override
-    public TopicPage read(ActiveMQDestination topic, Seek after, int limit) {
-      return new TopicPage(List.of(), 0, Seek.after(7));
-    }
-
-    @Override
-    public List<ActiveMQDestination> topics() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public List<String> savedConsumers(ActiveMQDestination topic) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public boolean keeps(ActiveMQDestination topic) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void open(ActiveMQDestination topic) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<Void> append(Message message) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Message restore(StoredTopicMessage stored) {
-      throw new UnsupportedOperationException();
-    }
+  private OptionalLong saved() throws IOException {
+    return log.savedPosition(NEWS, CONSUMER.toString());
   }
 
   private ReplayCursor cursor(Seek asked) throws IOException {
-    return new ReplayCursor(log, NEWS, "consumer", asked);
+    return new ReplayCursor(log, NEWS, CONSUMER.toString(), asked);
   }
 
   @Test
-  void whoLosesItsConnectionOnceMoreHasAllTheTimeOnceMore() {
+  void whoLosesItsConnectionOnceMoreHasAllTheTimeOnceMore() throws IOException {
     List<Runnable> due = new ArrayList<>();
     ReplayingConsumers consumers = new ReplayingConsumers(due::add);
-    ConsumerId id = new ConsumerId(new SessionId(new ConnectionId("lost"), 1), 1);
-    log.savePosition(NEWS, id.toString(), 5);
-    consumers.awaitBack(log, NEWS, id.toString());
-    consumers.add(id, new ReplayingConsumer(Seek.end()));
-    consumers.remove(id);
-    consumers.awaitBack(log, NEWS, id.toString());
+
+    log.savePosition(NEWS, CONSUMER.toString(), 5);
+    consumers.awaitBack(log, NEWS, CONSUMER.toString());
+    consumers.add(CONSUMER, new ReplayingConsumer(Seek.end()));
+    consumers.remove(CONSUMER);
+    consumers.awaitBack(log, NEWS, CONSUMER.toString());
 
     due.get(0).run();
-    assertThat(log.position).hasValue(5);
+    assertThat(saved()).hasValue(5);
     due.get(1).run();
-    assertThat(log.position).isEmpty();
+    assertThat(saved()).isEmpty();
   }
 
   private void assertStored(ReplayCursor cursor, long position) throws IOException {
     cursor.store();
-    assertThat(log.position).hasValue(position);
+    assertThat(saved()).hasValue(position);
   }
 
   @Test
   void itIsBeforeTheFirstMessageThatIsNotAcknowledged() throws IOException {
+    append(3);
     ReplayCursor cursor = cursor(Seek.beginning());
     for (long position = 3; position <= 9; position++) {
       cursor.come(position, position != 5);
     }
     cursor.store();
-    assertThat(log.position).as("nothing was acknowledged").isEmpty();
+    assertThat(saved()).as("nothing was acknowledged").isEmpty();
     cursor.take(6);
     cursor.store();
-    assertThat(log.position).as("only one in the middle was").isEmpty();
+    assertThat(saved()).as("only one in the middle was").isEmpty();
     List.of(3L, 4L).forEach(cursor::take);
     assertStored(cursor, 6);
     List.of(7L, 8L, 9L).forEach(cursor::take);
@@ -128,8 +98,8 @@ final class ReplayCursorTest {
   @Test
   void theEndIsWhereItWasAtFirst() throws IOException {
     cursor(Seek.end());
-    assertThat(log.position).hasValue(7);
-    log.position = OptionalLong.of(5);
+    assertThat(saved()).hasValue(7);
+    log.savePosition(NEWS, CONSUMER.toString(), 5);
     assertThat(cursor(Seek.end()).next()).isEqualTo(Seek.after(5));
   }
 
@@ -139,6 +109,6 @@ final class ReplayCursorTest {
     cursor.forget();
     cursor.come(8, false);
     cursor.store();
-    assertThat(log.position).isEmpty();
+    assertThat(saved()).isEmpty();
   }
 }

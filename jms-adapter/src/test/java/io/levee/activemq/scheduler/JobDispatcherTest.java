@@ -16,7 +16,6 @@ import io.levee.store.StoreTransaction;
 import io.levee.testkit.FullHeap;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +27,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.activemq.transaction.LocalTransaction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,183 +44,173 @@ final class JobDispatcherTest {
   private final List<String> refusedCommits = new CopyOnWriteArrayList<>();
   private boolean destinationIsFull = true;
 
-  @TempDir private Path directory;
+  private MessageStore store;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT.withDiskReserveBytes(0));
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
 
   /** The first job waits for room, and then repeats once. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
   void eachJobFiresOnceIfAStoreCallRunsOutOfHeap(int failingCall) throws Exception {
-    try (MessageStore store = open()) {
-      FailingAccess access = new FailingAccess(store, new FullHeap.Indescribable());
-      access.callsLeft = failingCall;
+    FailingAccess access = new FailingAccess(store, new FullHeap.Indescribable());
+    access.callsLeft = failingCall;
 
-      fireAll(access, this::send);
+    fireAll(access, this::send);
 
-      assertThat(access.callsLeft).isNotPositive();
-      assertThat(sent).containsExactly("a0", "b0", "a1");
-    }
+    assertThat(access.callsLeft).isNotPositive();
+    assertThat(sent).containsExactly("a0", "b0", "a1");
   }
 
   @Test
   void aRetriedJobDoesNotOvertakeAWaitingOneAfterAFailure() throws Exception {
-    try (MessageStore store = open()) {
-      FailingAccess access = new FailingAccess(store, new OutOfMemoryError("test"));
-      AtomicBoolean refused = new AtomicBoolean();
+    FailingAccess access = new FailingAccess(store, new OutOfMemoryError("test"));
+    AtomicBoolean refused = new AtomicBoolean();
 
-      fireAll(
-          access,
-          due -> {
-            if (due.job().id().equals("b") && !refused.getAndSet(true)) {
-              access.callsLeft = 1;
-              throw new IllegalStateException("refused");
-            }
-            send(due);
-          });
+    fireAll(
+        access,
+        due -> {
+          if (due.job().id().equals("b") && !refused.getAndSet(true)) {
+            access.callsLeft = 1;
+            throw new IllegalStateException("refused");
+          }
+          send(due);
+        });
 
-      assertThat(sent).startsWith("a0").containsExactlyInAnyOrder("a0", "b0", "a1");
-    }
+    assertThat(sent).startsWith("a0").containsExactlyInAnyOrder("a0", "b0", "a1");
   }
 
   @Test
   void storedMessagesShareOneCommit() throws Exception {
-    try (MessageStore store = open()) {
-      drain(backlog(new FailingAccess(store, null)), due -> store(store, due));
+    drain(backlog(new FailingAccess(store, null)), this::store);
 
-      assertThat(commits).containsExactly("abcd");
-      assertThat(store.collections().browse("jobs", JobKey.ALL_STORED).items()).isEmpty();
-    }
+    assertThat(commits).containsExactly("abcd");
+    assertThat(store.collections().browse("jobs", JobKey.ALL_STORED).items()).isEmpty();
   }
 
   @Test
   void aCommitTakesAtMostAMebibyte() throws Exception {
-    try (MessageStore store = open()) {
-      JobTable table = new JobTable(new FailingAccess(store, null), "jobs");
-      Map<String, Integer> kibibytes = Map.of("a", 400, "b", 400, "c", 400, "d", 1000, "e", 100);
-      for (String id : new TreeSet<>(kibibytes.keySet())) {
-        Bytes payload = Bytes.wrap(new byte[kibibytes.get(id) << 10]);
-        StoredJob job = new StoredJob(id, "", 0, 1, 0, 0, 0, payload);
-        table.add(job, 1, Optional.empty(), CommitDurability.BUFFERED);
-      }
-
-      drain(table, due -> store(store, due));
-
-      assertThat(commits).containsExactly("ab", "c", "d", "e");
+    JobTable table = new JobTable(new FailingAccess(store, null), "jobs");
+    Map<String, Integer> kibibytes = Map.of("a", 400, "b", 400, "c", 400, "d", 1000, "e", 100);
+    for (String id : new TreeSet<>(kibibytes.keySet())) {
+      Bytes payload = Bytes.wrap(new byte[kibibytes.get(id) << 10]);
+      StoredJob job = new StoredJob(id, "", 0, 1, 0, 0, 0, payload);
+      table.add(job, 1, Optional.empty(), CommitDurability.BUFFERED);
     }
+
+    drain(table, this::store);
+
+    assertThat(commits).containsExactly("ab", "c", "d", "e");
   }
 
   @Test
   void aJobThatFailsTheSharedCommitDelaysNoOther() throws Exception {
-    try (MessageStore store = open()) {
-      refusedCommits.addAll(List.of("abcd", "b"));
+    refusedCommits.addAll(List.of("abcd", "b"));
 
-      drain(backlog(new FailingAccess(store, null)), due -> store(store, due));
+    drain(backlog(new FailingAccess(store, null)), this::store);
 
-      assertThat(commits).containsExactly("a", "c", "d", "b");
-    }
+    assertThat(commits).containsExactly("a", "c", "d", "b");
   }
 
   @Test
   void theJobsOfAFullDestinationShareACommitOnceItHasRoom() throws Exception {
-    try (MessageStore store = open()) {
-      drain(
-          backlog(new FailingAccess(store, null)),
-          due -> {
-            JobDelivery delivery = FiredJob.current().orElseThrow().delivery();
-            if (due.job().id().equals("c")) {
-              store(store, due);
-            } else if (delivery.tryBegin("orders")) {
-              if (commits.isEmpty()) {
-                delivery.waitBriefly();
-              } else {
-                store(store, due);
-              }
+    drain(
+        backlog(new FailingAccess(store, null)),
+        due -> {
+          JobDelivery delivery = FiredJob.current().orElseThrow().delivery();
+          if (due.job().id().equals("c")) {
+            store(due);
+          } else if (delivery.tryBegin("orders")) {
+            if (commits.isEmpty()) {
+              delivery.waitBriefly();
+            } else {
+              store(due);
             }
-          });
+          }
+        });
 
-      assertThat(commits).containsExactly("c", "abd");
-    }
+    assertThat(commits).containsExactly("c", "abd");
   }
 
   @Test
   void aJobWhoseMessageIsNotStoredIsRemovedBeforeTheNextFires() throws Exception {
-    try (MessageStore store = open()) {
-      List<Integer> before = new CopyOnWriteArrayList<>();
+    List<Integer> before = new CopyOnWriteArrayList<>();
 
-      drain(backlog(new FailingAccess(store, null)), due -> before.add(countJobs(store)));
+    drain(backlog(new FailingAccess(store, null)), due -> before.add(countJobs()));
 
-      assertThat(before).containsExactly(4, 3, 2, 1);
-    }
+    assertThat(before).containsExactly(4, 3, 2, 1);
   }
 
   @Test
   void theEarlierJobsAreRemovedIfTheNextWaitsForItsDestination() throws Exception {
-    try (MessageStore store = open()) {
-      List<Integer> before = new CopyOnWriteArrayList<>();
+    List<Integer> before = new CopyOnWriteArrayList<>();
 
-      drain(
-          backlog(new FailingAccess(store, null)),
-          due -> {
-            if (!due.job().id().equals("b")) {
-              store(store, due);
-            } else if (commits.contains("cd")) {
-              before.add(countJobs(store));
-              sent.add("b");
-            } else {
-              JobDelivery delivery = FiredJob.current().orElseThrow().delivery();
-              delivery.tryBegin("orders");
-              delivery.waitBriefly();
-            }
-          });
+    drain(
+        backlog(new FailingAccess(store, null)),
+        due -> {
+          if (!due.job().id().equals("b")) {
+            store(due);
+          } else if (commits.contains("cd")) {
+            before.add(countJobs());
+            sent.add("b");
+          } else {
+            JobDelivery delivery = FiredJob.current().orElseThrow().delivery();
+            delivery.tryBegin("orders");
+            delivery.waitBriefly();
+          }
+        });
 
-      assertThat(before).containsExactly(1);
-      assertThat(sent).containsExactly("a", "c", "d", "b");
-    }
+    assertThat(before).containsExactly(1);
+    assertThat(sent).containsExactly("a", "c", "d", "b");
   }
 
   @Test
   void aJobThatIsDeletedWhileItFiresLeavesNoNote() throws Exception {
-    try (MessageStore store = open()) {
-      JobTable table = backlog(new FailingAccess(store, null));
+    JobTable table = backlog(new FailingAccess(store, null));
 
-      drain(
-          table,
-          due -> {
-            if (due.job().id().equals("a")) {
-              StoreTransaction delete = store.begin();
-              table.delete(delete, due.key(), "a");
-              delete.commit(CommitDurability.BUFFERED);
-              store(store, due);
-            }
-          });
+    drain(
+        table,
+        due -> {
+          if (due.job().id().equals("a")) {
+            StoreTransaction delete = store.begin();
+            table.delete(delete, due.key(), "a");
+            delete.commit(CommitDurability.BUFFERED);
+            store(due);
+          }
+        });
 
-      assertThat(store.collections().browse("jobs", JobKey.ALL_STORED).items()).isEmpty();
-    }
+    assertThat(store.collections().browse("jobs", JobKey.ALL_STORED).items()).isEmpty();
   }
 
   /** The second job stores nothing, and the last is refused once. */
   @ParameterizedTest
   @MethodSource("callsOfABacklog")
   void eachJobOfABacklogFiresOnceIfAStoreCallRunsOutOfHeap(int failingCall) throws Exception {
-    try (MessageStore store = open()) {
-      FailingAccess access = new FailingAccess(store, new FullHeap.Indescribable());
-      access.callsLeft = failingCall;
-      AtomicBoolean refused = new AtomicBoolean();
+    FailingAccess access = new FailingAccess(store, new FullHeap.Indescribable());
+    access.callsLeft = failingCall;
+    AtomicBoolean refused = new AtomicBoolean();
 
-      drain(
-          backlog(access),
-          due -> {
-            if (due.job().id().equals("b")) {
-              join(store, due);
-            } else if (due.job().id().equals("d") && !refused.getAndSet(true)) {
-              throw new IllegalStateException("refused");
-            } else {
-              store(store, due);
-            }
-          });
+    drain(
+        backlog(access),
+        due -> {
+          if (due.job().id().equals("b")) {
+            join(due);
+          } else if (due.job().id().equals("d") && !refused.getAndSet(true)) {
+            throw new IllegalStateException("refused");
+          } else {
+            store(due);
+          }
+        });
 
-      assertThat(access.callsLeft).isNotPositive();
-      assertThat(sent).containsExactly("a", "b", "c", "d");
-    }
+    assertThat(access.callsLeft).isNotPositive();
+    assertThat(sent).containsExactly("a", "b", "c", "d");
   }
 
   static IntStream callsOfABacklog() {
@@ -234,14 +225,14 @@ final class JobDispatcherTest {
     return table;
   }
 
-  private static int countJobs(MessageStore store) {
+  private int countJobs() {
     return store.collections().browse("jobs", JobKey.dueBetween(0, 1, 10)).items().size();
   }
 
   /** Sends to two queues, as for a virtual topic, but does not suppress a second firing. */
-  private void store(MessageStore store, DueJob due) {
+  private void store(DueJob due) {
     FiredJob job = FiredJob.current().orElseThrow();
-    Shared shared = join(store, due);
+    Shared shared = join(due);
     for (int queue = 1; queue <= 2; queue++) {
       job.noteStoredIn(queue, shared.transaction);
       job.storedIn(queue);
@@ -249,21 +240,20 @@ final class JobDispatcherTest {
   }
 
   /** Sends a message that no destination stores. */
-  private Shared join(MessageStore store, DueJob due) {
+  private Shared join(DueJob due) {
     DeliveryBatch batch = FiredJob.current().orElseThrow().batch();
-    Shared shared = batch.take().map(Shared.class::cast).orElseGet(() -> new Shared(store));
+    Shared shared = batch.take().map(Shared.class::cast).orElseGet(Shared::new);
     shared.ids.add(due.job().id());
     batch.put(shared);
     return shared;
   }
 
   private final class Shared extends LocalTransaction {
-    private final StoreTransaction transaction;
+    private final StoreTransaction transaction = store.begin();
     private final List<String> ids = new ArrayList<>();
 
-    Shared(MessageStore store) {
+    Shared() {
       super(null, null, null);
-      transaction = store.begin();
     }
 
     @Override
@@ -282,10 +272,6 @@ final class JobDispatcherTest {
     }
   }
 
-  private MessageStore open() {
-    return LevelDbMessageStore.open(directory, StoreOptions.DEFAULT.withDiskReserveBytes(0));
-  }
-
   private static void fireAll(StoreAccess access, Consumer<DueJob> listener) throws Exception {
     JobTable table = new JobTable(access, "jobs");
     schedule(table, "a", 1);
@@ -297,10 +283,7 @@ final class JobDispatcherTest {
     JobDispatcher dispatcher = new JobDispatcher("test", table, listener);
     dispatcher.start();
     try {
-      await()
-          .pollInSameThread()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> table.first(0).isEmpty());
+      await().pollInSameThread().until(() -> table.first(0).isEmpty());
     } finally {
       dispatcher.stop();
     }

@@ -2,9 +2,9 @@ package io.levee.activemq.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.activemq.AdapterCase;
 import io.levee.activemq.StartedAdapter;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,27 +24,12 @@ import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.util.ByteSequence;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A message comes back from the store as it went in, whatever its kind and size. */
-final class JmsMessagesTest {
+final class JmsMessagesTest extends AdapterCase {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
-
-  private StartedAdapter started;
-
-  @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
-    started = new StartedAdapter(directory);
-  }
-
-  @AfterEach
-  void stop() {
-    started.close();
-  }
 
   private <T extends Message> T throughTheStore(T message) throws Exception {
     message.setMessageId(StartedAdapter.id(1));

@@ -119,6 +119,15 @@ final class JmsNameResolverTest {
     }
   }
 
+  private RepairReport repairInto(String directory) {
+    return StoreRepair.repair(
+        temp.resolve("damaged/store"),
+        temp.resolve(directory),
+        StoreOptions.DEFAULT,
+        new JmsNameResolver(),
+        ProgressListener.NONE);
+  }
+
   private static String receive(MessageConsumer consumer) throws Exception {
     return ((TextMessage) consumer.receive(60_000)).getText();
   }
@@ -129,13 +138,7 @@ final class JmsNameResolverTest {
     withBroker("damaged", "app", JmsNameResolverTest::fill);
     destroyNames();
 
-    RepairReport report =
-        StoreRepair.repair(
-            temp.resolve("damaged/store"),
-            temp.resolve("repaired/store"),
-            StoreOptions.DEFAULT,
-            new JmsNameResolver(),
-            ProgressListener.NONE);
+    RepairReport report = repairInto("repaired/store");
 
     assertThat(report.entries())
         .extracting(Entry::name, Entry::saved)
@@ -190,13 +193,7 @@ final class JmsNameResolverTest {
       faults = StoreCheck.faults(engine);
     }
 
-    RepairReport report =
-        StoreRepair.repair(
-            store,
-            temp.resolve("repaired"),
-            StoreOptions.DEFAULT,
-            new JmsNameResolver(),
-            ProgressListener.NONE);
+    RepairReport report = repairInto("repaired");
 
     assertThat(String.join("\n", faults))
         .contains(

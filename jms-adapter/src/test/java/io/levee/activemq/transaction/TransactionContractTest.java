@@ -1,66 +1,18 @@
 package io.levee.activemq.transaction;
 
-import static io.levee.activemq.StartedAdapter.CONTEXT;
-import static io.levee.activemq.StartedAdapter.ack;
-import static io.levee.activemq.StartedAdapter.id;
-import static io.levee.activemq.StartedAdapter.message;
 import static io.levee.activemq.StartedAdapter.sendAll;
 import static io.levee.activemq.StartedAdapter.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.RecordingRecoveryListener;
-import io.levee.activemq.StartedAdapter;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.command.ActiveMQTopic;
-import org.apache.activemq.command.Message;
-import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.SubscriptionInfo;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.store.MessageStore;
-import org.apache.activemq.store.TopicMessageStore;
-import org.apache.activemq.store.TransactionStore;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What a broker relies on when JMS sessions are transacted. */
-final class TransactionContractTest {
-
-  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
-  private static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
-
-  private final List<Object> events = new ArrayList<>();
-  private StartedAdapter started;
-  private MessageStore queue;
-  private TopicMessageStore topic;
-  private TransactionStore transactions;
-
-  @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
-    started = new StartedAdapter(directory);
-    openStores();
-  }
-
-  @AfterEach
-  void stop() {
-    started.close();
-  }
-
-  private void openStores() throws Exception {
-    queue = started.queue("orders");
-    topic = started.topic("prices");
-    transactions = started.adapter().createTransactionStore();
-  }
-
-  private void send(MessageStore store, int number, TransactionId transaction) throws Exception {
-    Message message = message(store.getDestination(), number);
-    message.setTransactionId(transaction);
-    store.addMessage(CONTEXT, message);
-  }
+final class TransactionContractTest extends TransactionCase {
 
   private void commit(TransactionId transaction) throws Exception {
     transactions.commit(transaction, false, () -> events.add("before"), () -> events.add("after"));
@@ -80,9 +32,8 @@ final class TransactionContractTest {
     TransactionId transaction = transaction(1);
     send(queue, 3, transaction);
     send(topic, 13, transaction);
-    queue.removeMessage(CONTEXT, ack(QUEUE, id(1), transaction));
-    MessageAck settled = ack(TOPIC, id(11), transaction);
-    topic.acknowledge(CONTEXT, "client", "a", settled.getLastMessageId(), settled);
+    take(1, transaction);
+    settle(11, transaction);
     assertThat(stored(queue)).containsExactly(1L, 2L);
     assertThat(stored(topic)).containsExactly(11L, 12L);
     commit(transaction);
@@ -95,7 +46,7 @@ final class TransactionContractTest {
   void whatWasRolledBackNeverWas() throws Exception {
     sendAll(queue, 1, 1);
     send(queue, 2, transaction(1));
-    queue.removeMessage(CONTEXT, ack(QUEUE, id(1), transaction(1)));
+    take(1, transaction(1));
     transactions.rollback(transaction(1));
     commit(transaction(1));
     assertThat(stored(queue)).containsExactly(1L);
@@ -104,8 +55,7 @@ final class TransactionContractTest {
   @Test
   void anOpenTransactionDoesNotSurviveARestart() throws Exception {
     send(queue, 1, transaction(1));
-    started.restart();
-    openStores();
+    restart();
     commit(transaction(1));
     assertThat(stored(queue)).isEmpty();
   }

@@ -17,59 +17,26 @@ import io.levee.store.BranchId;
 import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.SubscriptionInfo;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.store.MessageStore;
-import org.apache.activemq.store.TopicMessageStore;
-import org.apache.activemq.store.TransactionStore;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a broker relies on when transactions are distributed. */
-final class XaContractTest {
-
-  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
-  private static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
-
-  private final List<Object> events = new ArrayList<>();
-  private StartedAdapter started;
-  private MessageStore queue;
-  private TopicMessageStore topic;
-  private TransactionStore transactions;
+final class XaContractTest extends TransactionCase {
 
   @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
-    started = new StartedAdapter(directory);
-    openStores();
+  void subscribe() throws Exception {
     topic.addSubscription(new SubscriptionInfo("client", "a"), false);
-  }
-
-  @AfterEach
-  void stop() {
-    started.close();
-  }
-
-  private void openStores() throws Exception {
-    transactions = started.adapter().createTransactionStore();
-    queue = started.queue("orders");
-    topic = started.topic("prices");
-  }
-
-  private void restart() throws Exception {
-    started.restart();
-    openStores();
   }
 
   private static XATransactionId xid(int number) {
@@ -78,21 +45,6 @@ final class XaContractTest {
     xid.setGlobalTransactionId(new byte[] {(byte) number});
     xid.setBranchQualifier(new byte[] {(byte) 0xFF, 0});
     return xid;
-  }
-
-  private void send(MessageStore store, int number, TransactionId transaction) throws Exception {
-    Message message = message(store.getDestination(), number);
-    message.setTransactionId(transaction);
-    store.addMessage(CONTEXT, message);
-  }
-
-  private void take(int number, TransactionId transaction) throws Exception {
-    queue.removeMessage(CONTEXT, ack(QUEUE, id(number), transaction));
-  }
-
-  private void settle(int number, TransactionId transaction) throws Exception {
-    MessageAck settled = ack(TOPIC, id(number), transaction);
-    topic.acknowledge(CONTEXT, "client", "a", settled.getLastMessageId(), settled);
   }
 
   /** As a transaction manager does it: in the store, then in the broker. */
@@ -133,6 +85,12 @@ final class XaContractTest {
                     .map(ack -> ack.getDestination() + "/" + ack.getConsumerId())
                     .toList()));
     return told;
+  }
+
+  private void prepareAndRecover(TransactionId transaction) throws Exception {
+    transactions.prepare(transaction);
+    restart();
+    assertThat(recovered()).hasSize(1);
   }
 
   @Test
@@ -179,9 +137,7 @@ final class XaContractTest {
     sendAll(queue, 1, 2);
     take(1, xid(1));
     send(queue, 3, xid(1));
-    transactions.prepare(xid(1));
-    restart();
-    assertThat(recovered()).hasSize(1);
+    prepareAndRecover(xid(1));
     commit(xid(1));
     assertThat(next(queue, 10)).containsExactly(2L, 3L);
     restart();
@@ -195,9 +151,7 @@ final class XaContractTest {
     take(2, xid(1));
     take(4, xid(1));
     take(6, xid(1));
-    transactions.prepare(xid(1));
-    restart();
-    assertThat(recovered()).hasSize(1);
+    prepareAndRecover(xid(1));
     assertThat(next(queue, 2)).containsExactly(1L, 3L);
     rollback(xid(1));
     assertThat(queue.getMessageCount()).isEqualTo(6);
@@ -210,9 +164,7 @@ final class XaContractTest {
   @Test
   void whatARecoveredBranchAddsIsReadThoughTheQueueKeepsWhatCameBehindIt() throws Exception {
     send(queue, 1, xid(1));
-    transactions.prepare(xid(1));
-    restart();
-    assertThat(recovered()).hasSize(1);
+    prepareAndRecover(xid(1));
     commit(xid(1));
     Message behind = message(QUEUE, 2);
     queue.addMessage(CONTEXT, behind);
@@ -225,9 +177,7 @@ final class XaContractTest {
   @Test
   void aRecoveredBranchThatAddsNothingNewHasNothingReadAgain() throws Exception {
     send(queue, 1, xid(1));
-    transactions.prepare(xid(1));
-    restart();
-    assertThat(recovered()).hasSize(1);
+    prepareAndRecover(xid(1));
     send(queue, 1, null);
     assertThat(next(queue, 10)).containsExactly(1L);
     commit(xid(1));
@@ -243,9 +193,7 @@ final class XaContractTest {
   void whatCameBackIsReadOnceWhenTheCursorWasResetMeanwhile() throws Exception {
     sendAll(queue, 1, 3);
     take(1, xid(1));
-    transactions.prepare(xid(1));
-    restart();
-    assertThat(recovered()).hasSize(1);
+    prepareAndRecover(xid(1));
     assertThat(next(queue, 10)).containsExactly(2L, 3L);
     rollback(xid(1));
     queue.resetBatching();
@@ -257,26 +205,19 @@ final class XaContractTest {
   @Test
   void aBranchWhosePrepareWasNotAnsweredGivesBackWhatItHolds() throws Exception {
     sendAll(queue, 1, 1);
+    BranchId branch = BrokerXid.branch(xid(1));
     Position taken = ((DestinationStore) queue).locate(id(1)).orElseThrow();
     handle(started.adapter())
         .gate()
         .run(store -> {
           StoreTransaction work = store.begin();
           work.acknowledge(taken);
-          store.dtx().prepare(branch(xid(1)), work);
+          store.dtx().prepare(branch, work);
         });
     assertThat(queue.getMessageCount()).isZero();
 
     rollback(xid(1));
     assertThat(queue.getMessageCount()).isOne();
-  }
-
-  private static BranchId branch(XATransactionId xid) {
-    try {
-      return BrokerXid.branch(xid);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   @Test
@@ -359,28 +300,17 @@ final class XaContractTest {
     assertThat(next(queue, 10)).containsExactly(1L);
   }
 
-  @Test
-  void whatIsInDoubtIsCommittedAtTheStartWhenConfiguredSo() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"commit, 2", "Rollback, 1"})
+  void whatIsInDoubtIsEndedAtTheStartWhenConfiguredSo(String outcome, long left) throws Exception {
     sendAll(queue, 1, 1);
     take(1, xid(1));
     send(queue, 2, xid(1));
     transactions.prepare(xid(1));
-    started.adapter().setInDoubtAtStart("commit");
+    started.adapter().setInDoubtAtStart(outcome);
     restart();
     assertThat(recovered()).isEmpty();
-    assertThat(next(queue, 10)).containsExactly(2L);
-  }
-
-  @Test
-  void whatIsInDoubtIsRolledBackAtTheStartWhenConfiguredSo() throws Exception {
-    sendAll(queue, 1, 1);
-    take(1, xid(1));
-    send(queue, 2, xid(1));
-    transactions.prepare(xid(1));
-    started.adapter().setInDoubtAtStart("Rollback");
-    restart();
-    assertThat(recovered()).isEmpty();
-    assertThat(next(queue, 10)).containsExactly(1L);
+    assertThat(next(queue, 10)).containsExactly(left);
   }
 
   @Test

@@ -496,7 +496,7 @@ final class Adoption {
     if (lane == 0) {
       return JobOptions.Priority.NORMAL;
     }
-    return lane == Priorities.lane(store, queue, JobOptions.Priority.HIGH)
+    return lane == OutgoingJob.lane(store, queue, JobOptions.Priority.HIGH)
         ? JobOptions.Priority.HIGH
         : JobOptions.Priority.LOW;
   }

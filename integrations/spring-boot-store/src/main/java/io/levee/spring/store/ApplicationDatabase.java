@@ -4,13 +4,16 @@ import io.levee.store.PlainText;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -253,5 +256,28 @@ final class ApplicationDatabase {
 
   void run(Runnable work) {
     transactions.executeWithoutResult(status -> work.run());
+  }
+
+  /** Whether no connection could be made or kept. */
+  static boolean isUnreachable(Throwable failure) {
+    return ListenerMethod.causes(failure)
+        .anyMatch(cause ->
+            cause instanceof SQLTransientConnectionException
+                || (cause instanceof SQLException sql
+                    && Stream.of("08", "57P0", "53300")
+                        .anyMatch(Objects.toString(sql.getSQLState(), "")::startsWith)));
+  }
+
+  /**
+   * Whether a call of the database has failed, for whatever reason. The listener may have swallowed
+   * that error, so a failed rollback counts too, which is a suppressed exception.
+   */
+  static boolean involvesDatabase(Throwable failure) {
+    return ListenerMethod.causes(failure)
+        .flatMap(cause -> Stream.concat(Stream.of(cause), Stream.of(cause.getSuppressed())))
+        .anyMatch(cause ->
+            cause instanceof SQLException
+                || cause instanceof DataAccessException
+                || cause instanceof TransactionException);
   }
 }

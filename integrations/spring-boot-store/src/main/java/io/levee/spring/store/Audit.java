@@ -101,7 +101,7 @@ final class Audit {
           dropStale(destination, present);
         }
         if (!page.items().isEmpty()) {
-          request = request.after(page.items().get(page.items().size() - 1).key());
+          request = request.after(page.items().getLast().key());
         }
         return page.more();
       }

@@ -91,7 +91,8 @@ final class LocalCopies {
       transaction.enqueueDeadLetter(
           queue, message, row.attempts(), row.channel().get(), row.reason());
     } else {
-      message = message.inLane(lane.orElseGet(() -> Priorities.lane(store, queue, row.priority())));
+      message =
+          message.inLane(lane.orElseGet(() -> OutgoingJob.lane(store, queue, row.priority())));
       if (row.attempts() > 0) {
         transaction.enqueueFailed(queue, message, row.attempts(), row.dueMillis());
       } else if (row.dueMillis() <= System.currentTimeMillis()) {

@@ -67,7 +67,7 @@ final class LocalJobs implements JobStore, SmartLifecycle {
           Destination queue = OutgoingJob.declare(messages, Destination.queue(job.queue()));
           Message message =
               Message.of(job.header(), job.body())
-                  .inLane(Priorities.lane(messages, queue, job.options().priority()));
+                  .inLane(OutgoingJob.lane(messages, queue, job.options().priority()));
           if (job.options().key().isPresent()) {
             return keys.add(
                 queue,

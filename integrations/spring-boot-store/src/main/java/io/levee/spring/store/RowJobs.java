@@ -344,12 +344,12 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
       rows.adoption().adoptAll(declared); // before the web server, so that new jobs come later
       return true;
     } catch (RuntimeException e) {
-      if (starting && !Outages.isUnreachable(e)) {
+      if (starting && !ApplicationDatabase.isUnreachable(e)) {
         running = false;
         throw e;
       }
       String reason = "Cannot use the job table: " + NestedExceptionUtils.getMostSpecificCause(e);
-      if (!Outages.isUnreachable(e) && !reason.equals(unreachable)) {
+      if (!ApplicationDatabase.isUnreachable(e) && !reason.equals(unreachable)) {
         LOG.error("Cannot use the job table", PlainText.trace(e));
       }
       unreachable = reason;

@@ -313,7 +313,7 @@ final class RowListener implements QueueHandler, Transactor {
    * because nothing has undone it.
    */
   private boolean isOutage(Rows open, Run run, RuntimeException failure) {
-    if (!Outages.involvesDatabase(failure)) {
+    if (!ApplicationDatabase.involvesDatabase(failure)) {
       return false;
     }
     return !run.called

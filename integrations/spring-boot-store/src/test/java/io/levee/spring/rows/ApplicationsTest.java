@@ -33,10 +33,6 @@ final class ApplicationsTest extends RowsCase {
 
   private static final String SHARED = "jdbc:h2:mem:test-contexts;DB_CLOSE_DELAY=-1";
 
-  ApplicationsTest() {
-    super(Databases.H2);
-  }
-
   @Test
   void neitherTakesOrCancelsTheOthersJobs() {
     Instance shop = start("shop", NOT_LISTENING);

@@ -19,10 +19,6 @@ final class AttemptsTest extends RowsCase {
     }
   }
 
-  AttemptsTest() {
-    super(Databases.H2);
-  }
-
   @Test
   void aJobOutsideATransactionIsCalledNoMoreOftenThanItsAttemptsInAnOutage() {
     Instance a = instance("a").listeners(Once.class).start();

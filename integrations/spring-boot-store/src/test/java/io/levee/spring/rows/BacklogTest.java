@@ -18,10 +18,6 @@ final class BacklogTest extends RowsCase {
 
   private static final String[] BACKLOG = names("old", 300);
 
-  BacklogTest() {
-    super(Databases.H2);
-  }
-
   private static String[] backlogAnd(String... more) {
     return Stream.concat(Stream.of(BACKLOG), Stream.of(more)).toArray(String[]::new);
   }

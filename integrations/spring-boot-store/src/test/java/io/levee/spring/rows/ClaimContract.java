@@ -9,10 +9,6 @@ import org.junit.jupiter.api.Test;
  */
 abstract class ClaimContract extends RowsCase {
 
-  ClaimContract(Databases databases) {
-    super(databases);
-  }
-
   /** MySQL and H2 commit before such a statement. */
   @Test
   void aJobThatFailsAfterATruncateIsRetried() {

@@ -1,8 +1,3 @@
 package io.levee.spring.rows;
 
-final class ClaimTest extends ClaimContract {
-
-  ClaimTest() {
-    super(Databases.H2);
-  }
-}
+final class ClaimTest extends ClaimContract {}

@@ -1,6 +1,7 @@
 package io.levee.spring.rows;
 
 import io.levee.spring.store.QueueTemplate;
+import io.levee.spring.store.Queues;
 import io.levee.store.DeadLetter;
 import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
@@ -118,9 +119,7 @@ final class Instance implements AutoCloseable {
 
   /** Does what {@code levee dlq retry} does. */
   void retry(DeadLetter letter) {
-    StoreTransaction transaction = store.begin();
-    transaction.restore(letter.message().position(), Optional.empty());
-    transaction.commit();
+    Queues.commit(store, tx -> tx.restore(letter.message().position(), Optional.empty()));
   }
 
   Lifecycle listeners() {

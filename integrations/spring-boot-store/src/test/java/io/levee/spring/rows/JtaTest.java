@@ -14,10 +14,6 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 @Tag("slow")
 final class JtaTest extends RowsCase {
 
-  JtaTest() {
-    super(Databases.H2);
-  }
-
   private static JdbcDataSource xa(String url) {
     JdbcDataSource source = new JdbcDataSource();
     source.setURL(url);

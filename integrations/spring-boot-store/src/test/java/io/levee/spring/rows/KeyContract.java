@@ -24,10 +24,6 @@ abstract class KeyContract extends RowsCase {
   static final JobOptions NOW = JobOptions.DEFAULT.withKey("key");
   static final JobOptions LATER = NOW.withDelay(Duration.ofDays(1));
 
-  KeyContract(Databases databases) {
-    super(databases);
-  }
-
   /** Returns once the call has sent a statement with {@code verb}, or one that locks. */
   private static CompletableFuture<Boolean> send(
       Instance instance, String verb, Supplier<Boolean> call) {

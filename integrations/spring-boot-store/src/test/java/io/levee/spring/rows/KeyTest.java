@@ -13,10 +13,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class KeyTest extends KeyContract {
 
-  KeyTest() {
-    super(Databases.H2);
-  }
-
   @Test
   void aRollbackUndoesAKeyAndACancel() {
     Instance a = start("a", PATIENT);

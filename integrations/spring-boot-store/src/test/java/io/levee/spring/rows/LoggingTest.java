@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
@@ -16,10 +15,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 final class LoggingTest extends RowsCase {
 
-  LoggingTest() {
-    super(Databases.H2);
-  }
-
   private String column(String name) {
     return outside.queryForObject("select distinct " + name + " from levee_jobs", String.class);
   }
@@ -28,27 +23,14 @@ final class LoggingTest extends RowsCase {
   void eachAttemptNamesTheJobAndOnlyTheFirstAndLastHaveATrace() {
     List<LogRecord> records = new CopyOnWriteArrayList<>();
     Logger logger = Logger.getLogger("io.levee.store");
-    Handler handler =
-        new Handler() {
-          @Override
-          public void publish(LogRecord record) {
-            records.add(record);
-          }
-
-          @Override
-          public void flush() {}
-
-          @Override
-          public void close() {}
-        };
-    logger.addHandler(handler);
+    logger.setFilter(records::add);
     try {
       Instance a = start("a");
       fail("job", new IllegalStateException("no stock"));
       a.enqueue("job");
       a.awaitDeadLetter();
     } finally {
-      logger.removeHandler(handler);
+      logger.setFilter(null);
     }
 
     String line =

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestInstancePostProcessor;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
@@ -17,6 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class MariaDbRowsTest {
 
   private static Databases server;
+
+  @RegisterExtension
+  static final TestInstancePostProcessor ON_SERVER = RowsCase.using(() -> server);
 
   @BeforeAll
   static void startServer(@TempDir Path files) throws IOException {
@@ -35,51 +40,23 @@ final class MariaDbRowsTest {
   }
 
   @Nested
-  final class Takeover extends TakeoverContract {
-    Takeover() {
-      super(server);
-    }
-  }
+  final class Takeover extends TakeoverContract {}
 
   @Nested
-  final class Claim extends ClaimContract {
-    Claim() {
-      super(server);
-    }
-  }
+  final class Claim extends ClaimContract {}
 
   @Nested
-  final class Routing extends RoutingContract {
-    Routing() {
-      super(server);
-    }
-  }
+  final class Routing extends RoutingContract {}
 
   @Nested
-  final class Transaction extends TransactionContract {
-    Transaction() {
-      super(server);
-    }
-  }
+  final class Transaction extends TransactionContract {}
 
   @Nested
-  final class Key extends KeyContract {
-    Key() {
-      super(server);
-    }
-  }
+  final class Key extends KeyContract {}
 
   @Nested
-  final class Table extends TableContract {
-    Table() {
-      super(server);
-    }
-  }
+  final class Table extends TableContract {}
 
   @Nested
-  final class Server extends ServerContract {
-    Server() {
-      super(server);
-    }
-  }
+  final class Server extends ServerContract {}
 }

@@ -1,5 +1,6 @@
 package io.levee.spring.rows;
 
+import static io.levee.spring.store.Queues.commit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +10,6 @@ import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
-import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.List;
@@ -40,10 +40,6 @@ final class OperatorTest extends RowsCase {
   }
 
   private Instance service;
-
-  OperatorTest() {
-    super(Databases.H2);
-  }
 
   private Instance startService(String directory) {
     return instance(directory)
@@ -95,12 +91,6 @@ final class OperatorTest extends RowsCase {
         (row, n) -> new String(row.getBytes(1), UTF_8) + " in " + row.getString(2));
   }
 
-  private static void change(MessageStore store, Consumer<StoreTransaction> changes) {
-    StoreTransaction transaction = store.begin();
-    changes.accept(transaction);
-    transaction.commit();
-  }
-
   private static List<StoredMessage> messages(MessageStore store, Destination destination) {
     return store.browse(destination, PageRequest.first(10)).items();
   }
@@ -124,7 +114,7 @@ final class OperatorTest extends RowsCase {
         .delays()
         .jobs(WORK, 10)
         .items()
-        .forEach(job -> change(store, t -> t.cancelJob(WORK, job.key())));
+        .forEach(job -> commit(store, t -> t.cancelJob(WORK, job.key())));
   }
 
   @ParameterizedTest
@@ -133,7 +123,7 @@ final class OperatorTest extends RowsCase {
     edit(
         mode,
         store ->
-            change(
+            commit(
                 store,
                 transaction -> {
                   transaction.acknowledge(find(store, WORK, "waiting"));
@@ -161,7 +151,7 @@ final class OperatorTest extends RowsCase {
     edit(
         mode,
         store ->
-            change(
+            commit(
                 store,
                 transaction -> {
                   transaction.move(find(store, WORK, "waiting"), OTHER);
@@ -191,7 +181,7 @@ final class OperatorTest extends RowsCase {
     edit(
         mode,
         store ->
-            change(
+            commit(
                 store,
                 transaction -> {
                   transaction.retryNow(find(store, WORK, "retry"));
@@ -207,7 +197,7 @@ final class OperatorTest extends RowsCase {
     if (mode == Mode.ONLINE_THEN_REPLACED) { // a row keeps its due time
       service.awaitDelayed(1);
       awaitRetry(service, "work");
-      change(service.store, it -> it.retryNow(find(service.store, WORK, "retry")));
+      commit(service.store, it -> it.retryNow(find(service.store, WORK, "retry")));
       service.runDelayed();
     }
     awaitOnly("waiting", "retry", "delayed", "dead", "bystander");
@@ -219,13 +209,13 @@ final class OperatorTest extends RowsCase {
   void aParkedJobStaysParkedThroughARestartAndRunsWhenItIsMovedBack() {
     Destination parked = Destination.queue("parked");
     service.store.declare(parked);
-    change(service.store, t -> t.move(find(service.store, WORK, "waiting"), parked));
+    commit(service.store, t -> t.move(find(service.store, WORK, "waiting"), parked));
     soon().until(() -> places().contains("waiting in parked"));
     service.die();
     service = startService("a");
     awaitCommitted("bystander");
 
-    change(service.store, t -> t.move(find(service.store, parked, "waiting"), WORK));
+    commit(service.store, t -> t.move(find(service.store, parked, "waiting"), WORK));
 
     awaitCommitted("bystander", "waiting");
   }
@@ -245,7 +235,7 @@ final class OperatorTest extends RowsCase {
           purgeAll(store);
           for (StoredMessage old : purged) {
             Message message = Message.of(old.header(), old.body().orElseThrow());
-            change(store, t -> t.enqueue(WORK, message.withIdentity(old.identity().orElseThrow())));
+            commit(store, t -> t.enqueue(WORK, message.withIdentity(old.identity().orElseThrow())));
           }
         });
 

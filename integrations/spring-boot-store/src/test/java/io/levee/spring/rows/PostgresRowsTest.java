@@ -10,12 +10,17 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestInstancePostProcessor;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 final class PostgresRowsTest {
 
   private static Databases server;
+
+  @RegisterExtension
+  static final TestInstancePostProcessor ON_SERVER = RowsCase.using(() -> server);
 
   @BeforeAll
   static void startServer(@TempDir Path files) throws IOException {
@@ -33,44 +38,20 @@ final class PostgresRowsTest {
   }
 
   @Nested
-  final class Takeover extends TakeoverContract {
-    Takeover() {
-      super(server);
-    }
-  }
+  final class Takeover extends TakeoverContract {}
 
   @Nested
-  final class Routing extends RoutingContract {
-    Routing() {
-      super(server);
-    }
-  }
+  final class Routing extends RoutingContract {}
 
   @Nested
-  final class Transaction extends TransactionContract {
-    Transaction() {
-      super(server);
-    }
-  }
+  final class Transaction extends TransactionContract {}
 
   @Nested
-  final class Key extends KeyContract {
-    Key() {
-      super(server);
-    }
-  }
+  final class Key extends KeyContract {}
 
   @Nested
-  final class Table extends TableContract {
-    Table() {
-      super(server);
-    }
-  }
+  final class Table extends TableContract {}
 
   @Nested
-  final class Server extends ServerContract {
-    Server() {
-      super(server);
-    }
-  }
+  final class Server extends ServerContract {}
 }

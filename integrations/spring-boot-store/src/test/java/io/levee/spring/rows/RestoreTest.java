@@ -17,10 +17,6 @@ final class RestoreTest extends RowsCase {
   private static final List<String> TABLES =
       List.of("levee_jobs", "levee_instances", "levee_adopted", "done");
 
-  RestoreTest() {
-    super(Databases.H2);
-  }
-
   private void backUp(Instance running) {
     TABLES.forEach(
         table -> outside.execute("create table old_%1$s as select * from %1$s".formatted(table)));

@@ -31,10 +31,6 @@ abstract class RoutingContract extends RowsCase {
 
   final ThreadLocal<String> tenant = new ThreadLocal<>();
 
-  RoutingContract(Databases databases) {
-    super(databases);
-  }
-
   private void asTenant(Runnable work) {
     tenant.set("acme");
     try {

@@ -18,10 +18,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Tag("slow")
 final class RoutingTest extends RoutingContract {
 
-  RoutingTest() {
-    super(Databases.H2);
-  }
-
   @Test
   void aListenerThatKeepsItsTenantIsReported() {
     DataSource acme = secondDatabase(true);

@@ -30,6 +30,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.TestInstancePostProcessor;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
@@ -67,7 +68,9 @@ abstract class RowsCase {
   @ImportAutoConfiguration({DataSourceAutoConfiguration.class, LeveeStoreAutoConfiguration.class})
   static class Application {}
 
-  final Databases databases;
+  /** H2, unless a test is {@link #using} a server. */
+  Databases databases = Databases.H2;
+
   final List<Call> calls = new CopyOnWriteArrayList<>();
   @TempDir Path files;
   String url;
@@ -80,16 +83,21 @@ abstract class RowsCase {
   private final List<Gate> gates = new CopyOnWriteArrayList<>();
   private final List<HikariDataSource> pools = new CopyOnWriteArrayList<>();
 
-  RowsCase(Databases databases) {
-    this.databases = databases;
-  }
-
   static ConditionFactory soon() {
     return await()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(10))
         .atMost(Duration.ofMinutes(1))
         .dontCatchUncaughtExceptions();
+  }
+
+  /** Makes the nested contracts of a test class use these databases. */
+  static TestInstancePostProcessor using(Supplier<Databases> server) {
+    return (test, _) -> {
+      if (test instanceof RowsCase contract) {
+        contract.databases = server.get();
+      }
+    };
   }
 
   static <T> CompletableFuture<T> inThread(Supplier<T> work) {

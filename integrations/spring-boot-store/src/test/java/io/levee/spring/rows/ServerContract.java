@@ -11,10 +11,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** What only a database in a process of its own can do to a job. */
 abstract class ServerContract extends RowsCase {
 
-  ServerContract(Databases databases) {
-    super(databases);
-  }
-
   /** The server is up again before the job notices. Another application starts meanwhile. */
   @Test
   void aRestartCostsNoAttemptAndNoStart() throws IOException {

@@ -27,10 +27,6 @@ final class SlowJobsTest extends RowsCase {
 
   private final Gate remote = gate();
 
-  SlowJobsTest() {
-    super(Databases.H2);
-  }
-
   private Instance startSlowJobs(Class<?> listener) {
     on("slow", call -> remote.pass());
     Instance a = instance("a").listeners(listener, Listeners.Work.class).with(PATIENT).start();

@@ -1,12 +1,12 @@
 package io.levee.spring.rows;
 
+import static io.levee.spring.store.Queues.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.PageRequest;
-import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,10 +23,6 @@ final class StallTest extends RowsCase {
 
   private static final String BLOCKED =
       "select 1 from information_schema.sessions where blocker_id is not null";
-
-  StallTest() {
-    super(Databases.H2);
-  }
 
   private Line line(int connections) {
     HikariDataSource pool = pool(url);
@@ -120,11 +116,13 @@ final class StallTest extends RowsCase {
     running.awaitArrivals(1);
     StoredMessage job = a.store.browse(WORK, PageRequest.first(1)).items().get(0);
 
-    StoreTransaction transaction = b.store.begin();
-    transaction.enqueue(
-        Destination.queue("other"),
-        Message.of(job.header(), a.store.readBody(job)).withIdentity(job.identity().orElseThrow()));
-    transaction.commit();
+    commit(
+        b.store,
+        tx ->
+            tx.enqueue(
+                Destination.queue("other"),
+                Message.of(job.header(), a.store.readBody(job))
+                    .withIdentity(job.identity().orElseThrow())));
     soon().until(() -> outside.queryForList(BLOCKED).size() == 1);
 
     b.awaitHeartbeats(3);

@@ -19,10 +19,6 @@ abstract class TableContract extends RowsCase {
 
   private static final String NO_CREATION = "levee.jobs.create-tables=false";
 
-  TableContract(Databases databases) {
-    super(databases);
-  }
-
   @Test
   void withoutCreationTheStartPrintsDdlThatWorks() {
     String message =

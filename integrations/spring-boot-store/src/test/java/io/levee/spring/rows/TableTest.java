@@ -4,9 +4,4 @@ import org.junit.jupiter.api.Tag;
 
 /** The contract on H2. */
 @Tag("slow")
-final class TableTest extends TableContract {
-
-  TableTest() {
-    super(Databases.H2);
-  }
-}
+final class TableTest extends TableContract {}

@@ -1,10 +1,10 @@
 package io.levee.spring.rows;
 
+import static io.levee.spring.store.Queues.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.spring.store.JobOptions;
 import io.levee.store.DeadLetter;
-import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -15,10 +15,6 @@ import org.springframework.util.FileSystemUtils;
 
 /** Instances come and go. A busy machine may cause more takeovers than a test asks for. */
 abstract class TakeoverContract extends RowsCase {
-
-  TakeoverContract(Databases databases) {
-    super(databases);
-  }
 
   @Test
   void aStoppedInstancesJobsAreTakenAtOnceAndWhole() {
@@ -136,9 +132,9 @@ abstract class TakeoverContract extends RowsCase {
             calls.size() > 1
                 || (b.store.find(WORK).isPresent() && b.store.delays().retryCount(WORK) == 1));
     assertThat(attempts("job")).containsExactly(1);
-    StoreTransaction transaction = b.store.begin();
-    transaction.retryNow(b.store.delays().retries(WORK, 1).items().get(0).message().position());
-    transaction.commit();
+    commit(
+        b.store,
+        tx -> tx.retryNow(b.store.delays().retries(WORK, 1).items().get(0).message().position()));
     b.awaitDeadLetter();
 
     assertThat(attempts("job")).containsExactly(1, 2, 3);

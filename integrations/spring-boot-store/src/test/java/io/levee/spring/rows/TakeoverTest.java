@@ -16,10 +16,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class TakeoverTest extends TakeoverContract {
 
-  TakeoverTest() {
-    super(Databases.H2);
-  }
-
   @Test
   void aDeadInstancesJobsRunElsewhereAndItsRestartDropsTheCopies() {
     Instance a = start("a");

@@ -27,10 +27,6 @@ final class TrainingRunTest extends RowsCase {
     }
   }
 
-  TrainingRunTest() {
-    super(Databases.H2);
-  }
-
   @Test
   void aContextThatIsOnlyRefreshedCreatesNothing() {
     Setup training =

@@ -17,10 +17,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Transactions that end in part, badly, or with an unknown outcome. */
 abstract class TransactionContract extends RowsCase {
 
-  TransactionContract(Databases databases) {
-    super(databases);
-  }
-
   @Test
   void aRollbackToASavepointUndoesItsEnqueuesAndCancels() {
     Instance a = start("a", PATIENT); // so that no later repair hides a wrong copy

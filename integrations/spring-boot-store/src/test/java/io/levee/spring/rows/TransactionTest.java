@@ -24,10 +24,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Tag("slow")
 final class TransactionTest extends TransactionContract {
 
-  TransactionTest() {
-    super(Databases.H2);
-  }
-
   @Test
   void aSavepointThatSpringDoesNotSeeRemovesTheJobToo() {
     Instance a = start("a");

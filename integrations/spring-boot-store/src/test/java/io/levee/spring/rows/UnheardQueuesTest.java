@@ -16,10 +16,6 @@ final class UnheardQueuesTest extends RowsCase {
 
   private static final String WARNING = "has a listener for the queue";
 
-  UnheardQueuesTest() {
-    super(Databases.H2);
-  }
-
   @Test
   void aMistypedQueueIsNamedOnceAndTheWayOutWorks(CapturedOutput log) {
     Instance a = start("a");

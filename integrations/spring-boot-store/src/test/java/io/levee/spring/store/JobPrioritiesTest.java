@@ -3,13 +3,15 @@ package io.levee.spring.store;
 import static io.levee.spring.store.JobOptions.Priority.HIGH;
 import static io.levee.spring.store.JobOptions.Priority.LOW;
 import static io.levee.spring.store.JobOptions.Priority.NORMAL;
+import static io.levee.spring.store.Queues.commit;
+import static io.levee.spring.store.Queues.queues;
+import static io.levee.spring.store.Queues.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.store.Bytes;
 import io.levee.store.DestinationOptions;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
-import io.levee.store.StoreTransaction;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,9 +77,7 @@ class JobPrioritiesTest extends LedgerCase {
       MessageStore store = store(service);
       store.remove(QUEUE);
       store.declare(QUEUE, DestinationOptions.DEFAULT.withLanes(3));
-      StoreTransaction own = store.begin();
-      own.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("own")).inLane(1));
-      own.commit();
+      commit(store, tx -> tx.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("own")).inLane(1)));
       enqueue(service, "low", LOW);
       enqueue(service, "normal", NORMAL);
       enqueue(service, "high", HIGH);

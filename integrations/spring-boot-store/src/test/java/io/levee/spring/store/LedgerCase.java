@@ -3,7 +3,6 @@ package io.levee.spring.store;
 import static io.levee.spring.store.Queues.soon;
 
 import io.levee.store.Destination;
-import io.levee.store.MessageStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -64,14 +63,6 @@ abstract class LedgerCase {
             "levee.jobs.takeover-after=400ms")
         .properties(properties)
         .run();
-  }
-
-  static QueueTemplate queues(ConfigurableApplicationContext service) {
-    return service.getBean(QueueTemplate.class);
-  }
-
-  static MessageStore store(ConfigurableApplicationContext service) {
-    return service.getBean(MessageStore.class);
   }
 
   static List<String> entries(ConfigurableApplicationContext service) {

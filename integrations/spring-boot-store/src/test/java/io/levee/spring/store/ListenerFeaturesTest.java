@@ -1,7 +1,10 @@
 package io.levee.spring.store;
 
 import static io.levee.spring.store.Queues.count;
+import static io.levee.spring.store.Queues.queues;
+import static io.levee.spring.store.Queues.rows;
 import static io.levee.spring.store.Queues.soon;
+import static io.levee.spring.store.Queues.store;
 import static io.levee.spring.store.Queues.takeDeadLetter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -13,7 +16,6 @@ import io.levee.spring.store.PayloadTypesTest.Mail;
 import io.levee.spring.store.PayloadTypesTest.Payment;
 import io.levee.spring.store.PayloadTypesTest.Wire;
 import io.levee.store.Destination;
-import io.levee.store.MessageStore;
 import io.levee.store.WaitingRetry;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -30,8 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.ApplicationContext;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.samples.clinic.Visits;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -43,14 +43,6 @@ final class ListenerFeaturesTest {
 
   @TempDir Path directory;
   private final List<Object> seen = new CopyOnWriteArrayList<>();
-
-  private static QueueTemplate queues(ApplicationContext context) {
-    return context.getBean(QueueTemplate.class);
-  }
-
-  private static MessageStore store(ApplicationContext context) {
-    return context.getBean(MessageStore.class);
-  }
 
   private void awaitSeen(Object... expected) {
     soon().until(() -> seen.size() >= expected.length);
@@ -317,12 +309,6 @@ final class ListenerFeaturesTest {
         });
   }
 
-  private static long rows(ApplicationContext context) {
-    return context
-        .getBean(JdbcTemplate.class)
-        .queryForObject("select count(*) from levee_jobs", Long.class);
-  }
-
   @Test
   void aListenerInAPackageOfSpringRuns() {
     JobRunners.onH2(directory)
@@ -343,18 +329,15 @@ final class ListenerFeaturesTest {
   @Test
   void aRefusedListenerFailsTheStartWithItsName() {
     ApplicationContextRunner runner = JobRunners.onH2(directory);
-    runner
-        .withBean(Returns.class)
-        .run(context ->
-            assertThat(context)
-                .getFailure()
-                .hasMessageContaining("Returns.receive cannot be a @QueueListener. It must"));
-    runner
-        .withBean("first", Visits.class)
-        .withBean("second", Visits.class)
-        .run(context ->
-            assertThat(context)
-                .getFailure()
-                .hasMessageContaining("Give each listener its own queue"));
+
+    assertRefused(
+        runner.withBean(Returns.class), "Returns.receive cannot be a @QueueListener. It must");
+    assertRefused(
+        runner.withBean("first", Visits.class).withBean("second", Visits.class),
+        "Give each listener its own queue");
+  }
+
+  private static void assertRefused(ApplicationContextRunner runner, String message) {
+    runner.run(context -> assertThat(context).getFailure().hasMessageContaining(message));
   }
 }

@@ -674,8 +674,7 @@ final class LocalJobsTest {
   }
 
   private static void race(IntConsumer work) throws Exception {
-    ExecutorService threads = Executors.newCachedThreadPool();
-    try {
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (Future<Object> result :
           threads.invokeAll(
               IntStream.range(0, 4)
@@ -683,8 +682,6 @@ final class LocalJobsTest {
                   .toList())) {
         result.get();
       }
-    } finally {
-      threads.shutdown();
     }
   }
 }

@@ -1,12 +1,12 @@
 package io.levee.spring.store;
 
+import static io.levee.spring.store.Queues.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
-import io.levee.store.StoreTransaction;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,9 +39,7 @@ final class RemindersTest {
       Destination queue = Destination.queue("reminders");
       List<DelayedJob> delayed = store.delays().jobs(queue, 10).items();
       assertThat(delayed).hasSize(1);
-      StoreTransaction now = store.begin();
-      now.runJobNow(queue, delayed.get(0).key());
-      now.commit();
+      commit(store, tx -> tx.runJobNow(queue, delayed.get(0).key()));
 
       JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
       await().until(() -> jdbc.queryForList("select id from levee_jobs").isEmpty());

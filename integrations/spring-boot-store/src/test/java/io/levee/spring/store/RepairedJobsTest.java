@@ -1,7 +1,10 @@
 package io.levee.spring.store;
 
 import static io.levee.spring.store.Queues.count;
+import static io.levee.spring.store.Queues.queues;
+import static io.levee.spring.store.Queues.rows;
 import static io.levee.spring.store.Queues.soon;
+import static io.levee.spring.store.Queues.store;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -77,12 +80,6 @@ class RepairedJobsTest extends LedgerCase {
                 && store(service).find(QUEUE).orElseThrow().delayedCount() == rows(service));
     assertThat(rows(service)).isOne();
     return entries(service);
-  }
-
-  private static long rows(ConfigurableApplicationContext service) {
-    return service
-        .getBean(JdbcTemplate.class)
-        .queryForObject("select count(*) from levee_jobs", Long.class);
   }
 
   @Test

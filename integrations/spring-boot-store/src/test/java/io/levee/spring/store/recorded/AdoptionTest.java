@@ -1,9 +1,12 @@
 package io.levee.spring.store.recorded;
 
+import static io.levee.spring.store.Queues.commit;
+import static io.levee.spring.store.Queues.queues;
+import static io.levee.spring.store.Queues.soon;
+import static io.levee.spring.store.Queues.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -18,7 +21,6 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
-import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
@@ -36,7 +38,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -131,7 +132,7 @@ final class AdoptionTest {
     edit("old", store -> own.addAll(ownMessages(store)));
 
     try (var first = start("old", PAUSED)) {
-      MessageStore store = first.getBean(MessageStore.class);
+      MessageStore store = store(first);
       assertThat(rows()).isEqualTo(waiting.size() + 3);
       assertThat(store.browse(JOBS, PageRequest.first(2000)).items())
           .extracting(message -> store.readBody(message).toUtf8())
@@ -143,7 +144,7 @@ final class AdoptionTest {
     try (var replacement = start("new")) {
       awaitRows(3);
       assertThat(done()).isEqualTo(waiting.stream().map(name -> name + "/1").toList());
-      MessageStore store = replacement.getBean(MessageStore.class);
+      MessageStore store = store(replacement);
       soon().untilAsserted(() -> assertTheLaterJobsStay(store, retryDue[0]));
       commit(
           store,
@@ -163,16 +164,16 @@ final class AdoptionTest {
             .applyTo(local);
         local.register(LeveeStoreAutoConfiguration.class);
         local.refresh();
-        local.getBean(QueueTemplate.class).enqueue("jobs", name, waiting);
+        queues(local).enqueue("jobs", name, waiting);
         if (name.equals("first")) {
-          local.getBean(QueueTemplate.class).enqueue("jobs", "cancelled", delayed);
+          queues(local).enqueue("jobs", "cancelled", delayed);
         }
       }
     }
 
     try (var first = start("first", PAUSED);
         var second = start("second", PAUSED)) {
-      QueueTemplate queues = second.getBean(QueueTemplate.class);
+      QueueTemplate queues = queues(second);
       assertThat(queues.enqueue("jobs", "duplicate", waiting)).isFalse();
       assertThat(queues.cancel("jobs", "delayed")).isTrue();
       first.getBean("leveeListeners", Lifecycle.class).start();
@@ -238,7 +239,7 @@ final class AdoptionTest {
     try (var last = start("old")) {
       awaitRows(1100);
       assertThat(done()).isEqualTo(waiting.stream().map(name -> name + "/1").toList());
-      assertThat(last.getBean(MessageStore.class).delays().jobs(JOBS, 9999).items())
+      assertThat(store(last).delays().jobs(JOBS, 9999).items())
           .extracting(job -> job.key().dueAtMillis() - tomorrow)
           .isEqualTo(IntStream.range(0, 1100).mapToObj(Long::valueOf).toList());
     }
@@ -258,7 +259,7 @@ final class AdoptionTest {
         });
     copy("first", "second");
     try (var first = start("first")) {
-      MessageStore store = first.getBean(MessageStore.class);
+      MessageStore store = store(first);
       commit(
           store,
           tx -> store.delays().jobs(JOBS, 9).items().forEach(job -> tx.runJobNow(JOBS, job.key())));
@@ -267,7 +268,7 @@ final class AdoptionTest {
 
     StoreOptions later = OPTIONS.withClock(new ManualClock(Instant.ofEpochMilli(tomorrow + DAY)));
     try (var second = with(later, "second")) {
-      second.getBean(QueueTemplate.class).enqueue("jobs", "new");
+      queues(second).enqueue("jobs", "new");
       awaitRows(0);
       assertThat(done()).containsExactly("same/1", "same/1", "same/1", "same/1", "new/1");
     }
@@ -310,7 +311,7 @@ final class AdoptionTest {
   @Test
   void aMessageOfTheStoresApiHasItsRowWhenItRuns() {
     try (var service = start("service")) {
-      enqueue(service.getBean(MessageStore.class), Destination.queue("mails"), List.of("rows: "));
+      enqueue(store(service), Destination.queue("mails"), List.of("rows: "));
 
       soon().until(() -> !done().isEmpty());
       awaitRows(0);
@@ -322,8 +323,8 @@ final class AdoptionTest {
   void eachUndoOfAPurgeRunsTheJobOnceAlsoInACopy() throws IOException {
     Message purged;
     try (var service = start("first", PAUSED)) {
-      MessageStore store = service.getBean(MessageStore.class);
-      service.getBean(QueueTemplate.class).enqueue("jobs", "purged");
+      MessageStore store = store(service);
+      queues(service).enqueue("jobs", "purged");
       StoredMessage stored = store.browse(JOBS, PageRequest.first(1)).items().get(0);
       purged = message("purged").withIdentity(stored.identity().orElseThrow());
       store.purge(JOBS);
@@ -345,9 +346,8 @@ final class AdoptionTest {
   void anImportedJobWhoseRowExistsGetsNoSecond() throws IOException {
     Message exported;
     try (var service = start("source", PAUSED)) {
-      service.getBean(QueueTemplate.class).enqueue("jobs", "imported");
-      StoredMessage stored =
-          service.getBean(MessageStore.class).browse(JOBS, PageRequest.first(1)).items().get(0);
+      queues(service).enqueue("jobs", "imported");
+      StoredMessage stored = store(service).browse(JOBS, PageRequest.first(1)).items().get(0);
       exported = message("imported").withIdentity(stored.identity().orElseThrow());
     }
     edit("first", store -> commit(store, tx -> tx.enqueue(JOBS, exported)));
@@ -356,9 +356,7 @@ final class AdoptionTest {
     for (String name : List.of("first", "second", "source")) {
       try (var service = start(name)) {
         awaitRows(0);
-        soon()
-            .until(() ->
-                service.getBean(MessageStore.class).find(JOBS).orElseThrow().messageCount() == 0);
+        soon().until(() -> store(service).find(JOBS).orElseThrow().messageCount() == 0);
       }
     }
 
@@ -373,7 +371,7 @@ final class AdoptionTest {
     edit("old", store -> enqueue(store, JOBS, List.of("before", large, "after")));
 
     try (var service = start("old")) {
-      MessageStore store = service.getBean(MessageStore.class);
+      MessageStore store = store(service);
       awaitRows(0);
       DeadLetter letter =
           soon()
@@ -440,18 +438,8 @@ final class AdoptionTest {
     commit(store, tx -> bodies.forEach(body -> tx.enqueue(queue, message(body))));
   }
 
-  private static void commit(MessageStore store, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    transaction.commit();
-  }
-
   private static Message message(String body) {
     return Message.of(Bytes.EMPTY, Bytes.utf8(body));
-  }
-
-  private static ConditionFactory soon() {
-    return await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(1));
   }
 
   private void awaitRows(int count) {
