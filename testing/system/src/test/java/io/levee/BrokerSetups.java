@@ -1,5 +1,8 @@
 package io.levee;
 
+import static io.levee.system.Setups.addPlugin;
+
+import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
 import io.levee.system.TestBroker;
@@ -8,11 +11,16 @@ import io.levee.system.TestBroker.Store;
 import io.levee.system.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
+import javax.management.ObjectName;
 import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.DestinationInterceptor;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.broker.region.virtual.CompositeQueue;
+import org.apache.activemq.broker.region.virtual.VirtualDestination;
+import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
+import org.apache.activemq.command.ActiveMQDestination;
 
 /** The broker configurations that several tests share. */
 public final class BrokerSetups {
@@ -26,21 +34,61 @@ public final class BrokerSetups {
 
   private BrokerSetups() {}
 
-  /** Adds a plug-in after those that the broker has. */
-  public static void addPlugin(BrokerService broker, BrokerPlugin plugin) {
-    BrokerPlugin[] earlier = Objects.requireNonNullElse(broker.getPlugins(), new BrokerPlugin[0]);
-    broker.setPlugins(
-        Stream.concat(Stream.of(earlier), Stream.of(plugin)).toArray(BrokerPlugin[]::new));
+  public static LeveePersistenceAdapter leveeIn(Path directory) {
+    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
+    adapter.setDirectory(directory.toFile());
+    return adapter;
+  }
+
+  /** Returns the name of the MBean of the broker's adapter. */
+  public static ObjectName adapterView(BrokerService broker) throws Exception {
+    ObjectName pattern =
+        new ObjectName(broker.getBrokerObjectName() + ",service=PersistenceAdapter,instanceName=*");
+    return broker.getManagementContext().queryNames(pattern, null).iterator().next();
+  }
+
+  /** Adds a policy for {@code destinations}, and returns it. */
+  public static PolicyEntry policyOf(BrokerService broker, ActiveMQDestination... destinations) {
+    if (broker.getDestinationPolicy() == null) {
+      broker.setDestinationPolicy(new PolicyMap());
+    }
+    PolicyEntry policy = new PolicyEntry();
+    for (ActiveMQDestination destination : destinations) {
+      broker.getDestinationPolicy().put(destination, policy);
+    }
+    return policy;
+  }
+
+  /** Makes {@code destinations} the only virtual destinations of the broker. */
+  public static void setVirtual(BrokerService broker, VirtualDestination... destinations) {
+    VirtualDestinationInterceptor interceptor = new VirtualDestinationInterceptor();
+    interceptor.setVirtualDestinations(destinations);
+    broker.setDestinationInterceptors(new DestinationInterceptor[] {interceptor});
+  }
+
+  public static CompositeQueue compositeQueue(String name, List<?> targets) {
+    CompositeQueue composite = new CompositeQueue();
+    composite.setName(name);
+    composite.setForwardTo(targets);
+    return composite;
+  }
+
+  public static TopicLogPolicy logPolicy(String pattern) {
+    TopicLogPolicy policy = new TopicLogPolicy();
+    policy.setTopic(pattern);
+    return policy;
+  }
+
+  /** Adds a plug-in with {@code policy}, and returns the plug-in. */
+  public static TopicLogPlugin logTopics(BrokerService broker, TopicLogPolicy policy) {
+    TopicLogPlugin plugin = new TopicLogPlugin();
+    plugin.setPolicies(List.of(policy));
+    addPlugin(broker, plugin);
+    return plugin;
   }
 
   public static Setup<BrokerService> logTopic(String pattern) {
-    return broker -> {
-      TopicLogPolicy policy = new TopicLogPolicy();
-      policy.setTopic(pattern);
-      TopicLogPlugin plugin = new TopicLogPlugin();
-      plugin.setPolicies(List.of(policy));
-      addPlugin(broker, plugin);
-    };
+    return broker -> logTopics(broker, logPolicy(pattern));
   }
 
   /** A forked broker with a scheduler and a log topic. Its memory limit is 70 % of its heap. */

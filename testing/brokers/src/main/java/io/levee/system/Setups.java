@@ -37,7 +37,8 @@ public final class Setups {
     return policies.getDefaultEntry();
   }
 
-  static void addPlugin(BrokerService broker, BrokerPlugin plugin) {
+  /** Adds a plug-in after those that the broker has. */
+  public static void addPlugin(BrokerService broker, BrokerPlugin plugin) {
     BrokerPlugin[] others = Objects.requireNonNullElse(broker.getPlugins(), new BrokerPlugin[0]);
     broker.setPlugins(
         Stream.concat(Stream.of(others), Stream.of(plugin)).toArray(BrokerPlugin[]::new));

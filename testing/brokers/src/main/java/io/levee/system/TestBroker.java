@@ -29,6 +29,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.store.PersistenceAdapter;
 
 /**
@@ -232,6 +233,20 @@ public final class TestBroker implements AutoCloseable {
 
   public LeveePersistenceAdapter adapter() throws IOException, InterruptedException {
     return (LeveePersistenceAdapter) service().getPersistenceAdapter();
+  }
+
+  /** Returns the number of messages that the broker in this JVM counts in a destination. */
+  public long size(ActiveMQDestination destination) throws Exception {
+    return service()
+        .getDestination(destination)
+        .getDestinationStatistics()
+        .getMessages()
+        .getCount();
+  }
+
+  /** Returns the port of a connector that a setup has added and named. */
+  public int port(String connector) throws Exception {
+    return service().getConnectorByName(connector).getConnectUri().getPort();
   }
 
   public BrokerSupervisor supervisor() {

@@ -1,11 +1,14 @@
 package io.levee.activemq;
 
+import static io.levee.BrokerSetups.adapterView;
+import static io.levee.BrokerSetups.leveeIn;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Jms;
 import io.levee.activemq.schema.MigrationNotes;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreArchive;
@@ -24,9 +27,6 @@ import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
 import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
-import jakarta.jms.MessageConsumer;
-import jakarta.jms.MessageProducer;
-import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +41,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import javax.management.ObjectName;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.PersistenceAdapter;
@@ -113,7 +111,7 @@ final class ArchivedBrokerTest {
     first.stop();
 
     for (boolean wipes : List.of(false, true)) {
-      LeveePersistenceAdapter forgetful = adapter(directory);
+      LeveePersistenceAdapter forgetful = leveeIn(directory);
       forgetful.setArchiveDirectory("");
       BrokerService refused = broker(forgetful);
       refused.setDeleteAllMessagesOnStartup(wipes);
@@ -121,10 +119,10 @@ final class ArchivedBrokerTest {
           .hasMessageContainingAll("has an archive in " + archive, "archiveDirectory=none");
     }
 
-    LeveePersistenceAdapter off = adapter(directory);
+    LeveePersistenceAdapter off = leveeIn(directory);
     off.setArchiveDirectory("none");
     start(off).stop();
-    assertThat(receive(start(adapter(directory)), 3)).isEqualTo(orders(0, 3));
+    assertThat(receive(start(leveeIn(directory)), 3)).isEqualTo(orders(0, 3));
   }
 
   @Test
@@ -140,13 +138,13 @@ final class ArchivedBrokerTest {
     send(former, "", orders(0, 3));
     former.stop();
 
-    LeveePersistenceAdapter undecided = adapter(directory);
+    LeveePersistenceAdapter undecided = leveeIn(directory);
     undecided.setCopyFrom(kahaDb.call());
     assertThatThrownBy(() -> start(undecided))
         .hasMessageContainingAll("archiveDataLogs=true", "archiveDirectory=none");
     assertThat(directory.resolve("store")).doesNotExist();
 
-    LeveePersistenceAdapter decided = adapter(directory);
+    LeveePersistenceAdapter decided = leveeIn(directory);
     decided.setCopyFrom(kahaDb.call());
     decided.setArchiveDirectory("none");
     assertThat(receive(start(decided), 3)).isEqualTo(orders(0, 3));
@@ -156,7 +154,7 @@ final class ArchivedBrokerTest {
   void archiveDataLogsArchivesBesideTheStoreAndLeavesKahaDbsFilesAlone() throws Exception {
     archive = Files.createDirectories(directory.resolve("data-archive"));
     Path journal = Files.write(archive.resolve("db-1.log"), new byte[8 << 20]);
-    LeveePersistenceAdapter adapter = adapter(directory);
+    LeveePersistenceAdapter adapter = leveeIn(directory);
     adapter.setArchiveDataLogs(true);
     adapter.setArchiveLimit("1mb");
     BrokerService broker = start(adapter);
@@ -169,7 +167,7 @@ final class ArchivedBrokerTest {
     assertThat(StoreArchive.isArchive(directory)).isFalse();
     broker.stop();
     assertThat(onlyTimeline().gaps()).isEmpty();
-    assertThat(receive(start(adapter(restore(RestorePoint.NEWEST))), 3)).isEqualTo(orders(0, 3));
+    assertThat(receive(start(leveeIn(restore(RestorePoint.NEWEST))), 3)).isEqualTo(orders(0, 3));
   }
 
   @ParameterizedTest
@@ -274,7 +272,7 @@ final class ArchivedBrokerTest {
     prepared.stop();
 
     for (int starts = 0; starts < 2; starts++) {
-      LeveePersistenceAdapter adapter = adapter(directory);
+      LeveePersistenceAdapter adapter = leveeIn(directory);
       adapter.setArchiveDataLogs(true);
       adapter.setDirectoryArchive(archive.toString());
       adapter.setCopyFrom(kahaDb());
@@ -286,7 +284,7 @@ final class ArchivedBrokerTest {
     assertThat(journal).hasContent("consumed long ago");
     assertThat(messagesAt(RestorePoint.NEWEST)).isEqualTo(3);
     Path middle = restore(RestorePoint.ofCommit(commitThatPuts(MigrationNotes.BEGUN.toUtf8())));
-    assertThatThrownBy(() -> start(adapter(middle)))
+    assertThatThrownBy(() -> start(leveeIn(middle)))
         .hasMessageContaining("holds an incomplete migration");
   }
 
@@ -299,14 +297,8 @@ final class ArchivedBrokerTest {
     return kahaDb;
   }
 
-  private static LeveePersistenceAdapter adapter(Path directory) {
-    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
-    adapter.setDirectory(directory.toFile());
-    return adapter;
-  }
-
   private LeveePersistenceAdapter archiving() {
-    LeveePersistenceAdapter adapter = adapter(directory);
+    LeveePersistenceAdapter adapter = leveeIn(directory);
     adapter.setArchiveDirectory(archive.toString());
     return adapter;
   }
@@ -342,11 +334,7 @@ final class ArchivedBrokerTest {
 
   private static Connection connect(BrokerService broker, String options) throws Exception {
     String url = "vm://" + broker.getBrokerName() + "?create=false";
-    Connection connection =
-        new ActiveMQConnectionFactory(options.isEmpty() ? url : url + "&" + options)
-            .createConnection();
-    connection.start();
-    return connection;
+    return Jms.started(options.isEmpty() ? url : url + "&" + options);
   }
 
   private static List<String> orders(int from, int to) {
@@ -356,30 +344,18 @@ final class ArchivedBrokerTest {
   private static void send(BrokerService broker, String options, List<String> texts)
       throws Exception {
     try (Connection connection = connect(broker, options)) {
-      Session session = connection.createSession();
-      MessageProducer producer = session.createProducer(ORDERS);
-      for (String text : texts) {
-        producer.send(session.createTextMessage(text));
-      }
+      Jms.send(connection.createSession(), ORDERS, texts.toArray(String[]::new));
     }
   }
 
   private static List<String> receive(BrokerService broker, int count) throws Exception {
     try (Connection connection = connect(broker, "")) {
-      MessageConsumer consumer = connection.createSession().createConsumer(ORDERS);
-      List<String> texts = new ArrayList<>();
-      while (texts.size() < count) {
-        texts.add(consumer.receive().getBody(String.class));
-      }
-      return texts;
+      return Jms.receive(connection.createSession().createConsumer(ORDERS), count);
     }
   }
 
   private static Object attribute(BrokerService broker, String name) throws Exception {
-    ObjectName pattern =
-        new ObjectName(broker.getBrokerObjectName() + ",service=PersistenceAdapter,instanceName=*");
-    ObjectName view = broker.getManagementContext().queryNames(pattern, null).iterator().next();
-    return broker.getManagementContext().getAttribute(view, name);
+    return broker.getManagementContext().getAttribute(adapterView(broker), name);
   }
 
   private static LevelDbMessageStore store(LeveePersistenceAdapter adapter) throws IOException {

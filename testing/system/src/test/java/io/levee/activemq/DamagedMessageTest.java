@@ -1,12 +1,18 @@
 package io.levee.activemq;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static io.levee.Branches.prepareBranch;
+import static io.levee.Branches.xid;
+import static io.levee.Commands.succeed;
+import static io.levee.Jms.intsOf;
+import static io.levee.Jms.receiveMessages;
+import static io.levee.Jms.started;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
+import io.levee.Segments;
 import io.levee.cli.Levee;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -29,8 +35,6 @@ import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +44,6 @@ import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
@@ -49,8 +52,7 @@ import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePoli
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.apache.activemq.command.XATransactionId;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,11 +67,10 @@ final class DamagedMessageTest {
   private static final ActiveMQQueue ORDERS = new ActiveMQQueue("orders");
   private static final ActiveMQQueue OTHER = new ActiveMQQueue("other");
   private static final ActiveMQTopic NEWS = new ActiveMQTopic("news");
-  private static final long WAIT_MILLIS = 60_000;
 
   @TempDir private Path root;
   private Path data;
-  private TestBroker broker;
+  @AutoClose private TestBroker broker;
   private Logged log;
   private int bodyChars = 400;
   private final List<String> ids = new ArrayList<>();
@@ -79,11 +80,6 @@ final class DamagedMessageTest {
     data = root.resolve("it's $(here)");
     broker = TestBroker.levee(data);
     log = Logged.fromNowOn();
-  }
-
-  @AfterEach
-  void stop() {
-    broker.close();
   }
 
   @Test
@@ -109,16 +105,15 @@ final class DamagedMessageTest {
 
     assertThat(receive(consumer, 53)).isEqualTo(numbers(252, 305));
     assertThat(broker.adapter().pausedDestinations()).contains(Set.of());
-    await().until(() -> size(ORDERS) == 0);
+    await().until(() -> broker.size(ORDERS) == 0);
     consumer.close();
     send(ORDERS, 305, 306);
-    Levee.Result browsed = Levee.run("browse", store(), "orders");
-    assertThat(browsed.status()).as("%s", browsed).isZero();
+    Levee.Result browsed = succeed("browse", store(), "orders");
     assertThat(browsed.text()).contains(ids.getLast());
 
     broker.stop();
     broker.start();
-    assertThat(size(ORDERS)).isEqualTo(1);
+    assertThat(broker.size(ORDERS)).isEqualTo(1);
     assertThat(drain(ORDERS)).containsExactly(305);
     assertThat(errors()).hasSize(1);
 
@@ -183,7 +178,7 @@ final class DamagedMessageTest {
     runLoggedCommand();
 
     assertThat(receive(consumer, 1)).containsExactly(2);
-    await().until(() -> size(ORDERS) == 0);
+    await().until(() -> broker.size(ORDERS) == 0);
     Levee.Result retried =
         Levee.run("dlq", "retry", store(), "dlc://damaged", "--all", "--online", "--yes");
     // A branch's message cannot even be listed.
@@ -421,8 +416,7 @@ final class DamagedMessageTest {
       assertThat(flip(1, "number")).isOne();
 
       String url = cluster.url() + "?maxReconnectDelay=50";
-      try (Connection connection = new ActiveMQConnectionFactory(url).createConnection()) {
-        connection.start();
+      try (Connection connection = started(url)) {
         assertThat(receive(connection.createSession().createConsumer(ORDERS), 3))
             .containsExactly(0, 1, 2);
       }
@@ -440,17 +434,11 @@ final class DamagedMessageTest {
   }
 
   private Xid prepare(Work work) throws Exception {
-    XATransactionId xid = new XATransactionId();
-    xid.setFormatId(1);
-    xid.setGlobalTransactionId(new byte[] {7});
-    xid.setBranchQualifier(new byte[] {1});
+    Xid xid = xid(7);
     try (XAConnection connection = xaConnection()) {
       connection.start();
       XASession session = connection.createXASession();
-      session.getXAResource().start(xid, XAResource.TMNOFLAGS);
-      work.in(session);
-      session.getXAResource().end(xid, XAResource.TMSUCCESS);
-      session.getXAResource().prepare(xid);
+      prepareBranch(session.getXAResource(), xid, () -> work.in(session));
     }
     return xid;
   }
@@ -499,44 +487,19 @@ final class DamagedMessageTest {
   }
 
   private static List<Integer> receive(MessageConsumer consumer, int count) throws JMSException {
-    List<Integer> received = new ArrayList<>();
-    while (received.size() < count) {
-      Message message = consumer.receive(WAIT_MILLIS);
-      assertThat(message).as("the message after %s", received).isNotNull();
-      received.add(message.getIntProperty("number"));
-    }
-    return received;
+    return intsOf("number", receiveMessages(consumer, count));
   }
 
   private List<Integer> drain(ActiveMQQueue queue) throws Exception {
-    List<Integer> received = new ArrayList<>();
-    for (Message message : QueueDrain.messages(broker.service(), session(), queue)) {
-      received.add(message.getIntProperty("number"));
-    }
-    return received;
+    return intsOf("number", QueueDrain.messages(broker.service(), session(), queue));
   }
 
   private static List<Integer> numbers(int from, int until) {
     return IntStream.range(from, until).boxed().toList();
   }
 
-  private long size(ActiveMQQueue queue) throws Exception {
-    return broker
-        .service()
-        .getDestination(queue)
-        .getDestinationStatistics()
-        .getMessages()
-        .getCount();
-  }
-
   private Path store() {
     return broker.directory().resolve("store");
-  }
-
-  private List<Path> segments() throws IOException {
-    try (Stream<Path> files = Files.list(store())) {
-      return files.filter(file -> file.toString().contains("segment-")).sorted().toList();
-    }
   }
 
   private void restartWithDamage(int... numbers) throws Exception {
@@ -549,18 +512,7 @@ final class DamagedMessageTest {
 
   /** Flips the bit that tells "number" from "Number" in a message's text. */
   private int flip(int number, String word) throws IOException {
-    int found = 0;
-    for (Path segment : segments()) {
-      int at = Files.readString(segment, ISO_8859_1).indexOf(word + " " + number + ".x");
-      if (at >= 0) {
-        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-          file.seek(at);
-          file.write(word.charAt(0) ^ 0x20);
-        }
-        found++;
-      }
-    }
-    return found;
+    return Segments.overwrite(store(), word + " " + number + ".x", word.charAt(0) ^ 0x20);
   }
 
   private void awaitPaused(String... addresses) {
@@ -581,9 +533,6 @@ final class DamagedMessageTest {
   }
 
   private Levee.Result runLoggedCommand(String... more) throws Exception {
-    Levee.Result result =
-        Levee.run(Stream.concat(loggedCommand().stream(), Stream.of(more)).toArray());
-    assertThat(result.status()).as("%s", result).isZero();
-    return result;
+    return succeed(Stream.concat(loggedCommand().stream(), Stream.of(more)).toArray());
   }
 }

@@ -1,9 +1,13 @@
 package io.levee.activemq;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static io.levee.Commands.exitWith;
+import static io.levee.Jms.delayed;
+import static io.levee.Jms.intsOf;
+import static io.levee.Jms.receiveMessages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.BrokerSetups;
+import io.levee.Segments;
 import io.levee.cli.Levee;
 import io.levee.system.Setups;
 import io.levee.system.TestBroker;
@@ -12,17 +16,15 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +38,7 @@ final class DamagedStoreCommandsTest {
   private static final ActiveMQTopic NEWS = new ActiveMQTopic("news");
 
   @TempDir private Path root;
-  private TestBroker broker;
+  @AutoClose private TestBroker broker;
   private Path file;
   private int bodyChars = 400;
   private long delayMillis;
@@ -46,11 +48,6 @@ final class DamagedStoreCommandsTest {
   void prepare() {
     broker = TestBroker.levee(root.resolve("data"));
     file = root.resolve("all.jsonl");
-  }
-
-  @AfterEach
-  void stop() {
-    broker.close();
   }
 
   @Test
@@ -122,7 +119,7 @@ final class DamagedStoreCommandsTest {
     expect(3, "export", store(), "--kahadb", root.resolve("kahadb"));
     expect(1, "export", store(), "--kahadb", root.resolve("kahadb"), "--trial");
 
-    replace("Number 0.x", 'n');
+    Segments.overwrite(store(), "Number 0.x", 'n');
     expect(0, "dlq", "retry", store(), "dlc://damaged", "--all", "--yes");
     broker.start();
     assertThat(receive(broker.connect("").createSession().createConsumer(ORDERS), 2))
@@ -168,15 +165,12 @@ final class DamagedStoreCommandsTest {
   }
 
   private static String expect(int status, Object... command) {
-    Levee.Result result = Levee.run(command);
-    assertThat(result.status()).as("%s", result).isEqualTo(status);
-    return result.toString();
+    return exitWith(status, command).toString();
   }
 
   /** Runs what the failing {@code command} advises. */
   private static String skipAfter(Object... command) {
-    Levee.Result failed = Levee.run(command);
-    assertThat(failed.status()).as("%s", failed).isEqualTo(3);
+    Levee.Result failed = exitWith(3, command);
     String advice = failed.err().get(failed.err().size() - 1);
     assertThat(advice).contains("run: levee skip");
     return expect(0, (Object[]) advice.replaceFirst(".*run: levee ", "").split(" ", -1));
@@ -196,13 +190,7 @@ final class DamagedStoreCommandsTest {
   }
 
   private static List<Integer> receive(MessageConsumer consumer, int count) throws JMSException {
-    List<Integer> received = new ArrayList<>();
-    while (received.size() < count) {
-      Message message = consumer.receive(60_000);
-      assertThat(message).as("the message after %s", received).isNotNull();
-      received.add(message.getIntProperty("number"));
-    }
-    return received;
+    return intsOf("number", receiveMessages(consumer, count));
   }
 
   private String text(int number) {
@@ -213,11 +201,8 @@ final class DamagedStoreCommandsTest {
     Session session = broker.connect("").createSession();
     var producer = session.createProducer(target);
     for (int i = 0; i < count; i++) {
-      Message message = session.createTextMessage(text(ids.size()));
+      Message message = delayed(session, text(ids.size()), delayMillis);
       message.setIntProperty("number", ids.size());
-      if (delayMillis > 0) {
-        message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, delayMillis);
-      }
       producer.send(message);
       ids.add(message.getJMSMessageID());
     }
@@ -229,22 +214,7 @@ final class DamagedStoreCommandsTest {
 
   private void restartWithDamage(int number) throws Exception {
     broker.stop();
-    replace("number " + number + ".x", 'N');
+    Segments.overwrite(store(), "number " + number + ".x", 'N');
     broker.start();
-  }
-
-  /** Overwrites the first letter of {@code text} in the store's files. */
-  private void replace(String text, char letter) throws Exception {
-    try (Stream<Path> files = Files.list(store())) {
-      for (Path segment : files.filter(each -> each.toString().contains("segment-")).toList()) {
-        int at = Files.readString(segment, ISO_8859_1).indexOf(text);
-        if (at >= 0) {
-          try (RandomAccessFile bytes = new RandomAccessFile(segment.toFile(), "rw")) {
-            bytes.seek(at);
-            bytes.write(letter);
-          }
-        }
-      }
-    }
   }
 }

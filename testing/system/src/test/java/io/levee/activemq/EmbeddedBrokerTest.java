@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import static io.levee.Jms.delayed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,10 +11,8 @@ import io.levee.activemq.scheduler.JobsAfterStart;
 import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreTransaction;
-import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.ConnectionContext;
@@ -37,9 +36,7 @@ final class EmbeddedBrokerTest extends FaultCase {
     start();
 
     inSession(session -> {
-      TextMessage message = session.createTextMessage("scheduled");
-      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
-      session.createProducer(QUEUE).send(message);
+      session.createProducer(QUEUE).send(delayed(session, "scheduled", 1));
       assertThat(session.createConsumer(QUEUE).receive(60_000).getBody(String.class))
           .isEqualTo("scheduled");
     });

@@ -1,7 +1,9 @@
 package io.levee.activemq;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static io.levee.BrokerSetups.setVirtual;
+import static io.levee.Jms.delayed;
+import static io.levee.Jms.send;
+import static io.levee.Tasks.until;
 
 import io.levee.system.TestBroker;
 import io.levee.system.TestBroker.Store;
@@ -9,27 +11,18 @@ import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
-import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
-import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQMessageConsumer;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
-import org.apache.activemq.broker.region.virtual.VirtualDestination;
-import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -68,10 +61,8 @@ public abstract class FailoverCase {
     policies.setDefaultEntry(policy);
     starting.setSchedulerSupport(true);
     starting.setDestinationPolicy(policies);
-    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
     virtualTopic.setName("VirtualTopic.>");
-    virtual.setVirtualDestinations(new VirtualDestination[] {virtualTopic});
-    starting.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
+    setVirtual(starting, virtualTopic);
   }
 
   final PersistenceAdapter adapter(Store store) {
@@ -150,7 +141,7 @@ public abstract class FailoverCase {
     roundTrip(client);
   }
 
-  static void cut(Connection client) throws InterruptedException {
+  public static void cut(Connection client) throws InterruptedException {
     ((ActiveMQConnection) client)
         .getTransport()
         .narrow(FailoverTransport.class)
@@ -163,27 +154,10 @@ public abstract class FailoverCase {
     }
   }
 
-  public static void send(Session session, Destination destination, String text)
-      throws JMSException {
-    try (MessageProducer producer = session.createProducer(destination)) {
-      producer.send(session.createTextMessage(text));
-    }
-  }
-
   public final void put(Destination destination, String text) throws JMSException {
     try (Connection client = connect()) {
       send(client.createSession(Session.AUTO_ACKNOWLEDGE), destination, text);
     }
-  }
-
-  public static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
-    List<String> texts = new ArrayList<>();
-    while (texts.size() < count) {
-      Message next = consumer.receive(60_000);
-      assertThat(next).as("the message after %s", texts).isNotNull();
-      texts.add(((TextMessage) next).getText());
-    }
-    return texts;
   }
 
   public final int stored(ActiveMQQueue queue) throws Exception {
@@ -191,17 +165,11 @@ public abstract class FailoverCase {
   }
 
   public static void awaitPrefetched(MessageConsumer consumer, int count) {
-    eventually(() -> ((ActiveMQMessageConsumer) consumer).getMessageSize() == count);
-  }
-
-  public static void eventually(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(10)).until(condition);
+    until(() -> ((ActiveMQMessageConsumer) consumer).getMessageSize() == count);
   }
 
   /** Sends a message with the shortest delay. Its producer stays open, so a replay has no gap. */
   public static void schedule(Session session, Destination to, String text) throws JMSException {
-    Message message = session.createTextMessage(text);
-    message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
-    session.createProducer(to).send(message);
+    session.createProducer(to).send(delayed(session, text, 1));
   }
 }

@@ -1,18 +1,22 @@
 package io.levee.activemq;
 
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.levee.Jms;
 import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
-import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +35,8 @@ public abstract class FaultCase {
   public interface Work {
     void on(Session session) throws Exception;
   }
+
+  public final List<Connection> connections = new CopyOnWriteArrayList<>();
 
   @TempDir public Path directory;
   private TestBroker server;
@@ -94,7 +100,11 @@ public abstract class FaultCase {
 
   @AfterEach
   final void stopAtTheEnd() throws Exception {
-    broker.stop();
+    try {
+      disconnect();
+    } finally {
+      broker.stop();
+    }
   }
 
   /** The same after a restart of the connectors. */
@@ -102,25 +112,62 @@ public abstract class FaultCase {
     return server.url();
   }
 
+  /** Returns a started connection without advisories, which {@link #disconnect} closes. */
+  public final ActiveMQConnection connect() throws JMSException {
+    ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(address());
+    factory.setClientID("client-" + connections.size());
+    return open(factory);
+  }
+
+  /** The same with a factory of the test's. */
+  public final ActiveMQConnection open(ActiveMQConnectionFactory factory) throws JMSException {
+    factory.setWatchTopicAdvisories(false);
+    ActiveMQConnection connection = (ActiveMQConnection) factory.createConnection();
+    connections.add(connection);
+    return started(connection);
+  }
+
+  public final Session session() throws JMSException {
+    return connect().createSession(Session.AUTO_ACKNOWLEDGE);
+  }
+
+  public final void disconnect() throws JMSException {
+    for (Connection connection : connections) {
+      connection.close();
+    }
+    connections.clear();
+  }
+
   public final void inSession(Work work) throws Exception {
     ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(address());
     factory.setWatchTopicAdvisories(false);
-    try (Connection connection = factory.createConnection()) {
-      connection.start();
+    try (Connection connection = started(factory.createConnection())) {
       work.on(connection.createSession(false, Session.AUTO_ACKNOWLEDGE));
     }
   }
 
   public static void send(Session session, String... texts) throws JMSException {
-    try (MessageProducer producer = session.createProducer(QUEUE)) {
-      for (String text : texts) {
-        producer.send(session.createTextMessage(text));
-      }
-    }
+    Jms.send(session, QUEUE, texts);
   }
 
   public final void send(String... texts) throws Exception {
     inSession(session -> send(session, texts));
+  }
+
+  /** Returns the number of messages in the destination's store. */
+  public final int stored(ActiveMQDestination name) throws Exception {
+    return broker.getDestination(name).getMessageStore().getMessageCount();
+  }
+
+  public final long enqueued(ActiveMQDestination name) throws Exception {
+    return broker.getDestination(name).getDestinationStatistics().getEnqueues().getCount();
+  }
+
+  /** Leaves a stopped broker whose queue holds the message "stored". */
+  public final void storeAMessage() throws Exception {
+    start();
+    send("stored");
+    stop();
   }
 
   public final List<String> drain() throws Exception {

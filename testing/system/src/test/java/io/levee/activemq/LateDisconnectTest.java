@@ -1,9 +1,10 @@
 package io.levee.activemq;
 
+import static io.levee.Branches.xid;
+import static io.levee.Jms.receive;
+import static io.levee.Tasks.inBackground;
 import static io.levee.activemq.FailoverCase.TOPIC;
-import static io.levee.activemq.FailoverCase.receive;
 import static io.levee.activemq.XaBrokerCase.codeOf;
-import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -19,7 +20,7 @@ import jakarta.jms.XASession;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
@@ -141,13 +142,7 @@ final class LateDisconnectTest extends ReopeningCase {
               }
             });
     failTheStoreAndDropClients();
-    FutureTask<Void> send =
-        new FutureTask<>(() -> {
-          producer.send(session.createTextMessage("later"));
-          return null;
-        });
-
-    new Thread(send).start();
+    Future<Void> send = inBackground(() -> producer.send(session.createTextMessage("later")));
     reconnects.await();
     allowDisconnect();
 

@@ -1,15 +1,17 @@
 package io.levee.activemq;
 
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
+import io.levee.Jms;
 import io.levee.engine.Engine;
 import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.system.TestBroker;
-import io.levee.testkit.process.Launcher;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -24,7 +26,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Tag;
@@ -57,9 +58,7 @@ final class MasterSlaveTest {
     factory.setSendAcksAsync(false);
     factory.setWatchTopicAdvisories(false);
     factory.getPrefetchPolicy().setAll(1);
-    Connection connection = factory.createConnection();
-    connection.start();
-    return connection;
+    return started(factory.createConnection());
   }
 
   /** Starts one of the pair, which wants to be the master. */
@@ -73,10 +72,6 @@ final class MasterSlaveTest {
 
   private static String address(TestBroker broker) {
     return broker.url() + "?wireFormat.maxInactivityDuration=0";
-  }
-
-  private static void signal(TestBroker broker, String name) throws IOException {
-    Launcher.of("kill", "-" + name, Long.toString(broker.process().pid())).run();
   }
 
   /** Gives up a silent broker soon. Only a client that reconnects can afford that. */
@@ -129,7 +124,7 @@ final class MasterSlaveTest {
     try (Connection connection = connect(address)) {
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       MessageConsumer consumer = session.createConsumer(QUEUE);
-      taken.addAll(FailoverCase.receive(consumer, wanted));
+      taken.addAll(Jms.receive(consumer, wanted));
     }
   }
 
@@ -196,12 +191,12 @@ final class MasterSlaveTest {
         senders.add(sender("faithful ", address(master)));
         awaitConfirmed(200);
         take(address(master), TAKEN_BEFORE);
-        signal(master, "STOP");
+        master.pause();
         loseTheLocks();
         slave.awaitStarted();
         awaitConfirmed(200);
         List<String> before = epochs();
-        signal(master, "CONT");
+        master.resume();
         master
             .process()
             .awaitLineWith("no longer able to keep the exclusive lock so giving up being a master");
@@ -215,11 +210,9 @@ final class MasterSlaveTest {
   }
 
   private List<String> epochs() throws IOException {
-    try (Stream<Path> files = Files.list(directory.resolve("levee/store"))) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(name -> name.startsWith("levee.epoch."))
-          .toList();
-    }
+    return DurableFiles.list(directory.resolve("levee/store")).stream()
+        .map(file -> file.getFileName().toString())
+        .filter(name -> name.startsWith("levee.epoch."))
+        .toList();
   }
 }

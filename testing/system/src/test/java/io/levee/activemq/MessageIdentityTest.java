@@ -1,5 +1,9 @@
 package io.levee.activemq;
 
+import static io.levee.Jms.delayed;
+import static io.levee.Jms.receive;
+import static io.levee.Jms.send;
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.system.TestBroker.Store;
@@ -12,7 +16,6 @@ import java.io.IOException;
 import java.util.List;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -88,12 +91,12 @@ final class MessageIdentityTest extends FailoverCase {
     session = client.createSession(Session.AUTO_ACKNOWLEDGE);
     session.createProducer(A).send(session.createTextMessage("once"));
     Message received = session.createConsumer(A).receive(60_000);
-    eventually(() -> stored(A) == 0);
+    until(() -> stored(A) == 0);
 
     ((ActiveMQConnection) client).syncSendPacket((ActiveMQMessage) received);
 
     assertThat(receive(session.createConsumer(DEAD_LETTERS), 1)).containsExactly("once");
-    eventually(() -> stored(A) == 0);
+    until(() -> stored(A) == 0);
   }
 
   @Test
@@ -131,11 +134,9 @@ final class MessageIdentityTest extends FailoverCase {
     for (String text : List.of("1", "2", "3")) {
       send(session, A, text);
       send(session, TOPIC, text);
-      Message later = session.createTextMessage(text);
-      later.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
-      session.createProducer(B).send(later);
+      session.createProducer(B).send(delayed(session, text, 1));
     }
-    eventually(() -> stored(B) == 3);
+    until(() -> stored(B) == 3);
 
     LeveePersistenceAdapter levee = (LeveePersistenceAdapter) adapter(Store.LEVEE);
     levee.setCopyFrom(adapter(Store.KAHADB));
@@ -149,7 +150,7 @@ final class MessageIdentityTest extends FailoverCase {
     assertThat(receive(session.createConsumer(B), 3)).containsExactlyInAnyOrder("1", "2", "3");
     assertThat(receive(session.createDurableSubscriber(TOPIC, "durable"), 3))
         .containsExactly("1", "2", "3");
-    eventually(() -> storedAnywhere() == 0);
+    until(() -> storedAnywhere() == 0);
   }
 
   /** Sets the id text as the broker's AMQP transport does for an application's message-id. */

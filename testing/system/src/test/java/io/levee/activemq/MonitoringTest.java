@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import static io.levee.BrokerSetups.adapterView;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.Checkout;
@@ -30,7 +31,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.scheduler.JobScheduler;
 import org.apache.activemq.util.ByteSequence;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class MonitoringTest {
 
+  @AutoClose("stop")
   private final BrokerService broker = TestBroker.bareService();
 
   @TempDir private Path directory;
@@ -53,15 +55,8 @@ class MonitoringTest {
     broker.setUseJmx(true);
     broker.setSchedulerSupport(true);
     TestBroker.levee(directory).start(broker, new LeveePersistenceAdapter());
-    ObjectName name =
-        new ObjectName(broker.getBrokerObjectName() + ",service=PersistenceAdapter,instanceName=*");
-    view = broker.getManagementContext().queryNames(name, null).iterator().next();
+    view = adapterView(broker);
     server = broker.getManagementContext().getMBeanServer();
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    broker.stop();
   }
 
   @Test

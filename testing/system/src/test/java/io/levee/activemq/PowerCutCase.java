@@ -1,8 +1,9 @@
 package io.levee.activemq;
 
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import io.levee.Tasks;
 import io.levee.activemq.access.StoreGate;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
@@ -17,19 +18,14 @@ import io.levee.testkit.MemoryEngine;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
-import org.apache.activemq.ActiveMQConnection;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQDestination;
@@ -41,7 +37,6 @@ public abstract class PowerCutCase extends FaultCase {
   private static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withDiskReserveBytes(1 << 20);
 
   private final MemoryDisk disk = new MemoryDisk();
-  private final List<Connection> connections = new CopyOnWriteArrayList<>();
   private final PolicyMap policies = new PolicyMap();
   private volatile CompletableFuture<Void> syncAllowed = CompletableFuture.completedFuture(null);
   private final List<byte[]> batches = new CopyOnWriteArrayList<>();
@@ -170,37 +165,12 @@ public abstract class PowerCutCase extends FaultCase {
     return counts;
   }
 
-  /** A started connection, which is closed after the test. */
-  public final ActiveMQConnection connect() throws JMSException {
-    ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(address());
-    factory.setWatchTopicAdvisories(false);
-    factory.setClientID("client-" + connections.size());
-    ActiveMQConnection connection = (ActiveMQConnection) factory.createConnection();
-    connections.add(connection);
-    connection.start();
-    return connection;
-  }
-
-  public final Session session() throws JMSException {
-    return connect().createSession(Session.AUTO_ACKNOWLEDGE);
-  }
-
   public static Future<Void> inBackground(Session session, Work work) {
-    FutureTask<Void> task =
-        new FutureTask<>(() -> {
-          work.on(session);
-          return null;
-        });
-    new Thread(task).start();
-    return task;
-  }
-
-  public static void until(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofSeconds(60)).until(condition);
+    return Tasks.inBackground(() -> work.on(session));
   }
 
   @AfterEach
-  final void disconnect() throws JMSException {
+  final void disconnectFromTheSimulatedDisk() throws JMSException {
     resumeSyncs();
     for (Connection connection : connections) {
       try {
@@ -211,6 +181,7 @@ public abstract class PowerCutCase extends FaultCase {
         }
       }
     }
+    connections.clear();
     if (powerWasCut) {
       try {
         gate.close();

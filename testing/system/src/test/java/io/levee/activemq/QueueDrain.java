@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import static io.levee.Jms.textsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.jms.Message;
@@ -30,11 +31,7 @@ public final class QueueDrain {
   /** Returns the texts of {@link #messages}. */
   public static List<String> texts(BrokerService broker, Session session, ActiveMQQueue name)
       throws Exception {
-    List<String> texts = new ArrayList<>();
-    for (Message message : messages(broker, session, name)) {
-      texts.add(message.getBody(String.class));
-    }
-    return texts;
+    return textsOf(messages(broker, session, name));
   }
 
   /**

@@ -1,14 +1,16 @@
 package io.levee.activemq;
 
+import static io.levee.Branches.xid;
+import static io.levee.Jms.receive;
+import static io.levee.Tasks.inBackground;
 import static io.levee.activemq.FailoverCase.DEAD_LETTERS;
 import static io.levee.activemq.FailoverCase.TOPIC;
-import static io.levee.activemq.FailoverCase.receive;
 import static io.levee.activemq.XaBrokerCase.codeOf;
-import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Jms;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.engine.Durability;
@@ -22,7 +24,7 @@ import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -47,11 +49,11 @@ final class ReopenedStoreTest extends ReopeningCase {
   void aResentMessageIsDeliveredOnce(boolean written, boolean toTopic) throws Exception {
     assertThat(drain()).containsExactly("first");
     Session session = session(Session.AUTO_ACKNOWLEDGE);
-    FailoverCase.send(session, IN_MEMORY, "first");
-    FailoverCase.send(session, toTopic ? RESULTS : TOPIC, "first");
+    Jms.send(session, IN_MEMORY, "first");
+    Jms.send(session, toTopic ? RESULTS : TOPIC, "first");
     failNextSync(written);
 
-    FailoverCase.send(session, toTopic ? TOPIC : RESULTS, "first");
+    Jms.send(session, toTopic ? TOPIC : RESULTS, "first");
 
     assertProcessedOnceAndWorkResumes();
     assertThat(log.has("Input/output error. Close the store and reopen it.")).isTrue();
@@ -128,13 +130,13 @@ final class ReopenedStoreTest extends ReopeningCase {
     MessageConsumer prefetching = plain.createConsumer(RESULTS);
     while (sent.size() < 100) {
       sent.add("message " + sent.size());
-      FailoverCase.send(plain, RESULTS, sent.getLast());
+      Jms.send(plain, RESULTS, sent.getLast());
     }
     FailoverCase.awaitPrefetched(prefetching, 100);
     Session session = transacted ? session(Session.SESSION_TRANSACTED) : plain;
     failNextSync(true);
 
-    FailoverCase.send(session, RESULTS, "last");
+    Jms.send(session, RESULTS, "last");
     if (transacted) {
       assertThatThrownBy(session::commit).isInstanceOf(JMSException.class);
     }
@@ -152,13 +154,13 @@ final class ReopenedStoreTest extends ReopeningCase {
     Session session = session(Session.AUTO_ACKNOWLEDGE);
     failNextSync(true);
     for (int i = 1; i < 100; i++) {
-      FailoverCase.send(session, RESULTS, "message " + i);
+      Jms.send(session, RESULTS, "message " + i);
     }
     MessageConsumer prefetching = session.createConsumer(RESULTS);
     FailoverCase.awaitPrefetched(prefetching, 100);
 
     broker.getDestination(RESULTS).clearPendingMessages(1); // as a recovered branch does
-    FailoverCase.send(session, RESULTS, "last");
+    Jms.send(session, RESULTS, "last");
 
     FailoverCase.awaitPrefetched(prefetching, 101);
     assertThat(broker.getDestination(RESULTS).getMessageStore().getMessageCount()).isEqualTo(101);
@@ -172,8 +174,8 @@ final class ReopenedStoreTest extends ReopeningCase {
     Session session = session(Session.AUTO_ACKNOWLEDGE);
     failNextSync(true);
 
-    FailoverCase.send(session, TOPIC, "first");
-    FailoverCase.send(session, TOPIC, "second");
+    Jms.send(session, TOPIC, "first");
+    Jms.send(session, TOPIC, "second");
 
     awaitReopened();
     assertThat(receive(session.createDurableSubscriber(TOPIC, "results"), 2))
@@ -199,7 +201,7 @@ final class ReopenedStoreTest extends ReopeningCase {
     failing = Durability.BUFFERED;
     receive(consumer, 1);
     await().until(() -> log.has("The store has stopped"));
-    FailoverCase.send(session, RESULTS, "notices the failure");
+    Jms.send(session, RESULTS, "notices the failure");
     awaitReopened();
     Logged afterwards = Logged.fromNowOn();
 
@@ -335,12 +337,7 @@ final class ReopenedStoreTest extends ReopeningCase {
   private void sendAcrossTheFailure(ActiveMQQueue queue, String text) throws Exception {
     Session session = session(Session.AUTO_ACKNOWLEDGE);
     failing = Durability.SYNC;
-    FutureTask<Void> send =
-        new FutureTask<>(() -> {
-          FailoverCase.send(session, queue, text);
-          return null;
-        });
-    new Thread(send).start();
+    Future<Void> send = inBackground(() -> Jms.send(session, queue, text));
     await().until(() -> send.isDone() || broker.isStopped());
     if (broker.isRestartRequested()) {
       stop();

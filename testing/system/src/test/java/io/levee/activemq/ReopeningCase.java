@@ -1,13 +1,16 @@
 package io.levee.activemq;
 
+import static io.levee.Branches.inBranch;
+import static io.levee.Branches.xid;
+import static io.levee.BrokerSetups.policyOf;
+import static io.levee.Jms.receive;
 import static io.levee.activemq.FailoverCase.DEAD_LETTERS;
 import static io.levee.activemq.FailoverCase.TOPIC;
-import static io.levee.activemq.FailoverCase.receive;
-import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Jms;
 import io.levee.activemq.access.StoreGate;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
@@ -29,17 +32,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
-import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A broker with {@code stopStartConnectors} on a disk that a test can fail, and its clients. */
@@ -48,7 +47,6 @@ abstract class ReopeningCase extends FaultCase {
   static final ActiveMQQueue RESULTS = new ActiveMQQueue("results");
   static final ActiveMQQueue IN_MEMORY = new ActiveMQQueue("in.memory");
 
-  final List<Connection> connections = new ArrayList<>();
   volatile Durability failing;
   private volatile boolean writesFirst;
   volatile Path survivingFiles;
@@ -91,13 +89,8 @@ abstract class ReopeningCase extends FaultCase {
     handler.setResumeCheckSleepPeriod(200);
     broker.setIoExceptionHandler(handler);
     broker.setSchedulerSupport(true);
-    PolicyEntry vmCursor = new PolicyEntry();
-    vmCursor.setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy());
-    broker.setDestinationPolicy(new PolicyMap());
-    broker.getDestinationPolicy().put(IN_MEMORY, vmCursor);
-    PolicyEntry smallAudit = new PolicyEntry();
-    smallAudit.setMaxProducersToAudit(10);
-    broker.getDestinationPolicy().put(RESULTS, smallAudit);
+    policyOf(broker, IN_MEMORY).setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy());
+    policyOf(broker, RESULTS).setMaxProducersToAudit(10);
     start();
     StoreGate gate = AdapterInternals.handle(adapter).gate();
     gate.run(MessageStore::close);
@@ -107,14 +100,6 @@ abstract class ReopeningCase extends FaultCase {
     subscriber = session(Session.AUTO_ACKNOWLEDGE).createDurableSubscriber(TOPIC, "results");
     send("first");
     inSession(session -> sendResult(session, "earlier"));
-  }
-
-  @AfterEach
-  final void disconnect() throws JMSException {
-    for (Connection connection : connections) {
-      connection.close();
-    }
-    connections.clear();
   }
 
   /** Simulates a remount that loses unsynced writes. */
@@ -168,9 +153,7 @@ abstract class ReopeningCase extends FaultCase {
     XASession session =
         ((XAConnection) connect(new ActiveMQXAConnectionFactory())).createXASession();
     XAResource resource = session.getXAResource();
-    resource.start(xid(1), XAResource.TMNOFLAGS);
-    process(session);
-    resource.end(xid(1), XAResource.TMSUCCESS);
+    inBranch(resource, xid(1), () -> process(session));
     return resource;
   }
 
@@ -188,9 +171,9 @@ abstract class ReopeningCase extends FaultCase {
   }
 
   static void sendResult(Session session, String text) throws JMSException {
-    FailoverCase.send(session, RESULTS, text);
-    FailoverCase.send(session, IN_MEMORY, text);
-    FailoverCase.send(session, TOPIC, text);
+    Jms.send(session, RESULTS, text);
+    Jms.send(session, IN_MEMORY, text);
+    Jms.send(session, TOPIC, text);
   }
 
   final Session session(int mode) throws JMSException {
@@ -205,11 +188,7 @@ abstract class ReopeningCase extends FaultCase {
       throws JMSException {
     factory.setBrokerURL("failover:(" + address() + ")?maxReconnectDelay=200");
     factory.setClientID("client-" + connections.size());
-    factory.setWatchTopicAdvisories(false);
     factory.setCheckForDuplicates(checkForDuplicates);
-    Connection connection = factory.createConnection();
-    connections.add(connection);
-    connection.start();
-    return connection;
+    return open(factory);
   }
 }

@@ -80,7 +80,7 @@ final class RepairAtStartTest extends FaultCase {
   private void restartSkipping() throws Exception {
     adapter.setSkipDamagedMessages(true);
     start();
-    assertThat(broker.getDestination(QUEUE).getMessageStore().getMessageCount()).isEqualTo(3);
+    assertThat(stored(QUEUE)).isEqualTo(3);
     stop();
   }
 

@@ -1,25 +1,22 @@
 package io.levee.activemq;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.levee.BrokerSetups.logPolicy;
+import static io.levee.BrokerSetups.logTopics;
+import static io.levee.Jms.receive;
+import static io.levee.Jms.started;
 
 import io.levee.BrokerSetups;
+import io.levee.Jms;
 import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
-import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
-import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import javax.transaction.xa.Xid;
-import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.command.XATransactionId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,9 +32,7 @@ public abstract class ReplayCase {
   public static final String TOPIC = BrokerSetups.LOG_TOPIC;
   public static final String FROM_BEGINNING = "levee_from = 'beginning'";
 
-  private static final long PATIENCE_MILLIS = 60_000;
-
-  private TestBroker server;
+  public TestBroker server;
 
   @TempDir Path directory;
   public LeveePersistenceAdapter adapter;
@@ -54,9 +49,7 @@ public abstract class ReplayCase {
 
   private void addPlugin(BrokerService starting) {
     starting.getSystemUsage().getStoreUsage().setLimit(0); // the disk of a test machine may be full
-    plugin = new TopicLogPlugin();
-    plugin.setPolicies(List.of(policy(TOPIC + ".>")));
-    starting.setPlugins(new BrokerPlugin[] {plugin});
+    plugin = logTopics(starting, logPolicy(TOPIC + ".>"));
   }
 
   private void startAndConnect() throws Exception {
@@ -69,12 +62,6 @@ public abstract class ReplayCase {
 
   /** For tests that need more of their broker. */
   public void configure(BrokerService toBeStarted) throws Exception {}
-
-  public static TopicLogPolicy policy(String topic) {
-    TopicLogPolicy policy = new TopicLogPolicy();
-    policy.setTopic(topic);
-    return policy;
-  }
 
   @AfterEach
   void stop() throws Exception {
@@ -96,18 +83,8 @@ public abstract class ReplayCase {
     return started(uri() + options);
   }
 
-  public static Connection started(String uri) throws JMSException {
-    Connection made = new ActiveMQConnectionFactory(uri).createConnection();
-    made.start();
-    return made;
-  }
-
   public static void send(Session sender, String topic, String... texts) throws JMSException {
-    try (MessageProducer producer = sender.createProducer(sender.createTopic(topic))) {
-      for (String text : texts) {
-        producer.send(sender.createTextMessage(text));
-      }
-    }
+    Jms.send(sender, sender.createTopic(topic), texts);
   }
 
   public void send(String... texts) throws JMSException {
@@ -118,27 +95,8 @@ public abstract class ReplayCase {
     return session.createConsumer(session.createTopic(TOPIC), selector);
   }
 
-  public static Xid xid(int number) {
-    XATransactionId xid = new XATransactionId();
-    xid.setFormatId(7);
-    xid.setGlobalTransactionId(new byte[] {(byte) number});
-    xid.setBranchQualifier(new byte[] {1});
-    return xid;
-  }
-
   public static String[] numbered(int from, int to) {
     return IntStream.rangeClosed(from, to).mapToObj(Integer::toString).toArray(String[]::new);
-  }
-
-  /** The texts of the next messages, which all have to come. */
-  public static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
-    List<String> texts = new ArrayList<>();
-    while (texts.size() < count) {
-      Message message = consumer.receive(PATIENCE_MILLIS);
-      assertThat(message).as("message %d of %d", texts.size() + 1, count).isNotNull();
-      texts.add(((TextMessage) message).getText());
-    }
-    return texts;
   }
 
   /** What comes up to a last message, which is sent now. */

@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import static io.levee.Tasks.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnectionFactory;
@@ -72,7 +73,7 @@ final class RunningFaultsTest extends FaultCase {
 
   @Test
   void aRestartWaitsForTheDiskInsteadOfCreatingAnEmptyStore() throws Exception {
-    FutureTask<Void> restart = restartWithoutTheDisk();
+    Future<Void> restart = restartWithoutTheDisk();
 
     Files.move(directory.resolve("unmounted"), adapterDirectory());
 
@@ -84,7 +85,7 @@ final class RunningFaultsTest extends FaultCase {
 
   @Test
   void aRestartStillWaitsAfterAnAttemptOnAnUnreadableDisk() throws Exception {
-    FutureTask<Void> failing = restartWithoutTheDisk();
+    Future<Void> failing = restartWithoutTheDisk();
     Files.createDirectory(adapterDirectory());
     Files.createFile(store()); // exists, but cannot be listed
     assertThatThrownBy(() -> failing.get(1, TimeUnit.MINUTES))
@@ -92,7 +93,7 @@ final class RunningFaultsTest extends FaultCase {
     broker.stop();
     Files.move(adapterDirectory(), directory.resolve("unreadable"));
 
-    FutureTask<Void> restart = restartUntilItWaits();
+    Future<Void> restart = restartUntilItWaits();
     Files.move(directory.resolve("unmounted"), adapterDirectory());
 
     restart.get(1, TimeUnit.MINUTES);
@@ -103,7 +104,7 @@ final class RunningFaultsTest extends FaultCase {
 
   @Test
   void aBrokerThatWaitsForItsDiskCanBeStopped() throws Exception {
-    FutureTask<Void> restart = restartWithoutTheDisk();
+    Future<Void> restart = restartWithoutTheDisk();
 
     broker.stop();
 
@@ -133,7 +134,7 @@ final class RunningFaultsTest extends FaultCase {
     assertThat(adapterDirectory()).doesNotExist();
   }
 
-  private FutureTask<Void> restartWithoutTheDisk() throws Exception {
+  private Future<Void> restartWithoutTheDisk() throws Exception {
     adapter.setLockKeepAlivePeriod(100);
     start();
     send("confirmed");
@@ -142,15 +143,10 @@ final class RunningFaultsTest extends FaultCase {
     return restartUntilItWaits();
   }
 
-  private FutureTask<Void> restartUntilItWaits() throws Exception {
+  private Future<Void> restartUntilItWaits() throws Exception {
     stop();
     Logged restarting = Logged.fromNowOn();
-    FutureTask<Void> restart =
-        new FutureTask<>(() -> {
-          start();
-          return null;
-        });
-    new Thread(restart).start();
+    Future<Void> restart = inBackground(this::start);
     await().until(() -> restart.isDone() || restarting.has("which vanished while the broker ran"));
     assertThat(adapterDirectory()).doesNotExist();
     return restart;

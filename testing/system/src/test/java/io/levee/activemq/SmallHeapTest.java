@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Branches;
 import io.levee.BrokerSetups;
 import io.levee.activemq.TransactedClient.Kind;
 import io.levee.activemq.schema.BrokerCollections;
@@ -86,7 +87,7 @@ final class SmallHeapTest {
     try (TestBroker broker = startWithHeap("256m");
         TransactedClient manager = new TransactedClient(broker.url(), Kind.XA_TWO_PHASE);
         TransactedClient reader = new TransactedClient(broker.url(), Kind.LOCAL)) {
-      manager.resource().commit(XaBrokerCase.xid(1), false);
+      manager.resource().commit(Branches.xid(1), false);
       Session session = reader.connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       TransactedClient.expect(session.createConsumer(QUEUE), 2400, BODY, 0);
     }
@@ -207,11 +208,11 @@ final class SmallHeapTest {
       branch.send(QUEUE, 26_000, 1, 0);
       branch.prepare();
       other.send(QUEUE, 920, BODY, 0);
-      assertThatThrownBy(() -> branch.resource().commit(XaBrokerCase.xid(1), false))
+      assertThatThrownBy(() -> branch.resource().commit(Branches.xid(1), false))
           .hasMessageContainingAll("still in doubt", "-Xmx");
 
       other.rollback();
-      branch.resource().commit(XaBrokerCase.xid(1), false);
+      branch.resource().commit(Branches.xid(1), false);
     }
     assertThat(storedAfterRecovery()).isEqualTo(26_000);
   }

@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import static io.levee.Tasks.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,7 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.apache.activemq.store.kahadb.FilteredKahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter;
@@ -44,12 +45,6 @@ final class StartFaultsTest extends FaultCase {
     }
   }
 
-  private void sendBefore() throws Exception {
-    start();
-    send("stored");
-    stop();
-  }
-
   private void assertNothingIsLost() throws Exception {
     start();
     assertThat(drain()).containsExactly("stored");
@@ -57,7 +52,7 @@ final class StartFaultsTest extends FaultCase {
 
   @Test
   void aStoreOfANewerFormatIsRefusedAndLeftAsItIs() throws Exception {
-    sendBefore();
+    storeAMessage();
     byte[] key = Keys.store(FormatRecord.NAME);
     byte[] before = replace(key, new FormatRecord(7, new UUID(1, 2), 3).toBytes(key));
 
@@ -71,7 +66,7 @@ final class StartFaultsTest extends FaultCase {
 
   @Test
   void aStoreAsTheAdaptersDirectoryIsRefusedAndLeftAsItIs() throws Exception {
-    sendBefore();
+    storeAMessage();
     Path right = adapterDirectory();
     Path wrong = store();
     moveTo(wrong);
@@ -97,13 +92,13 @@ final class StartFaultsTest extends FaultCase {
     }
 
     moveTo(right);
-    sendBefore();
+    storeAMessage();
     assertNothingIsLost();
   }
 
   @Test
   void aBackupAsTheAdaptersDirectoryIsRefusedAndLeftAsItIs(@TempDir Path other) throws Exception {
-    sendBefore();
+    storeAMessage();
     Path backup = other.resolve("backup");
     try (LevelDbMessageStore open = LevelDbMessageStore.open(store(), StoreOptions.DEFAULT)) {
       open.backupTo(backup);
@@ -137,7 +132,7 @@ final class StartFaultsTest extends FaultCase {
 
   @Test
   void kahaDbsFilesBesideAnExistingStoreAreAccepted() throws Exception {
-    sendBefore();
+    storeAMessage();
     Files.createFile(adapterDirectory().resolve("db.data"));
 
     assertNothingIsLost();
@@ -149,7 +144,7 @@ final class StartFaultsTest extends FaultCase {
     KahaDBPersistenceAdapter former = new KahaDBPersistenceAdapter();
     former.setDirectory(other.toFile());
     adapter.setCopyFrom(former);
-    sendBefore();
+    storeAMessage();
 
     assertNothingIsLost();
   }
@@ -167,7 +162,7 @@ final class StartFaultsTest extends FaultCase {
 
   @Test
   void theStoreOfABrokerOfAnotherNameIsTakenOverWithAWarning() throws Exception {
-    sendBefore();
+    storeAMessage();
     broker = newBroker("renamed");
 
     assertNothingIsLost();
@@ -177,7 +172,7 @@ final class StartFaultsTest extends FaultCase {
 
   @Test
   void theStoreOfABrokerOfAnotherNameIsRefusedIfAskedTo() throws Exception {
-    sendBefore();
+    storeAMessage();
     broker = newBroker("other");
     adapter.setOtherBroker("refuse");
 
@@ -191,7 +186,7 @@ final class StartFaultsTest extends FaultCase {
 
   @Test
   void aDamagedBrokerNameCountsAsAnotherBrokers() throws Exception {
-    sendBefore();
+    storeAMessage();
     Files.write(adapterDirectory().resolve("broker"), new byte[] {(byte) 0xff, 0x1b, 'x'});
     adapter.setOtherBroker("refuse");
 
@@ -203,7 +198,7 @@ final class StartFaultsTest extends FaultCase {
 
   @Test
   void aStoreThatDidNotOpenStillBelongsToTheBrokerBefore() throws Exception {
-    sendBefore();
+    storeAMessage();
     byte[] key = Keys.store(FormatRecord.NAME);
     byte[] before = replace(key, new FormatRecord(7, new UUID(1, 2), 3).toBytes(key));
     broker = newBroker("renamed");
@@ -218,7 +213,7 @@ final class StartFaultsTest extends FaultCase {
 
   @Test
   void aBrokerThatIsRefusedDeletesNothing() throws Exception {
-    sendBefore();
+    storeAMessage();
     broker = newBroker("other");
     adapter.setOtherBroker("refuse");
     broker.setDeleteAllMessagesOnStartup(true);
@@ -229,7 +224,7 @@ final class StartFaultsTest extends FaultCase {
 
   @Test
   void aStoreThatIsOnlyNewerIsNotDeletedWithItsMessages() throws Exception {
-    sendBefore();
+    storeAMessage();
     byte[] key = Keys.store(FormatRecord.NAME);
     byte[] before = replace(key, new FormatRecord(7, new UUID(1, 2), 3).toBytes(key));
     broker.setDeleteAllMessagesOnStartup(true);
@@ -243,35 +238,27 @@ final class StartFaultsTest extends FaultCase {
 
   @Test
   void aProgramThatHasTheStoreIsWaitedFor() throws Exception {
-    sendBefore();
+    storeAMessage();
     try (ForkedJvm program = ForkedJvm.start(Program.class, store().toString())) {
       program.awaitLine("has the store");
-      CompletableFuture<Void> starting = CompletableFuture.runAsync(this::startUnchecked);
+      Future<Void> starting = inBackground(this::start);
       await().until(() -> log.has("Waiting for another process to close the store."));
       assertThat(log.has("is open in another process, process " + program.pid())).isTrue();
       assertThat(starting).isNotDone();
       program.sendLine("");
-      starting.join();
+      starting.get();
     }
     assertThat(drain()).containsExactly("stored");
   }
 
-  private void startUnchecked() {
-    try {
-      start();
-    } catch (Exception e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
   @Test
   void aBrokerThatIsStoppedWhileItWaitsForAProgramGoes() throws Exception {
-    sendBefore();
+    storeAMessage();
     try (MessageStore program = LevelDbMessageStore.open(store(), EMBEDDED)) {
-      CompletableFuture<Void> starting = CompletableFuture.runAsync(this::startUnchecked);
+      Future<Void> starting = inBackground(this::start);
       await().until(() -> log.has("Waiting for another process to close the store."));
       broker.stop();
-      assertThatThrownBy(starting::join)
+      assertThatThrownBy(starting::get)
           .hasStackTraceContaining("was stopped while waiting for the store");
       assertThat(program.destinations()).hasSize(1);
     }

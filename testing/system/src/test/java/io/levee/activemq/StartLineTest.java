@@ -2,6 +2,7 @@ package io.levee.activemq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.Branches;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import javax.transaction.xa.XAResource;
@@ -38,7 +39,7 @@ final class StartLineTest extends FaultCase {
     try (XAConnection connection =
         new ActiveMQXAConnectionFactory(address()).createXAConnection()) {
       XASession session = connection.createXASession();
-      Xid xid = XaBrokerCase.xid(1);
+      Xid xid = Branches.xid(1);
       session.getXAResource().start(xid, XAResource.TMNOFLAGS);
       session.createProducer(QUEUE).send(session.createTextMessage("in doubt"));
       session.getXAResource().end(xid, XAResource.TMSUCCESS);

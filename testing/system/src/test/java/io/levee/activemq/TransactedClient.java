@@ -2,6 +2,7 @@ package io.levee.activemq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.Branches;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -49,7 +50,7 @@ public final class TransactedClient implements AutoCloseable {
   }
 
   Xid xid() {
-    return XaBrokerCase.xid(number);
+    return Branches.xid(number);
   }
 
   public void begin() throws XAException {

@@ -1,5 +1,7 @@
 package io.levee.activemq;
 
+import static io.levee.Jms.delayed;
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.system.TestBroker;
@@ -16,8 +18,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Tag;
@@ -95,16 +95,11 @@ final class WithoutKahaDbTest {
   }
 
   private static Connection connect() throws JMSException {
-    Connection connection =
-        new ActiveMQConnectionFactory("vm://localhost?create=false").createConnection();
-    connection.start();
-    return connection;
+    return started("vm://localhost?create=false");
   }
 
   private static void schedule(Session session) throws JMSException {
-    TextMessage reminder = session.createTextMessage("reminder");
-    reminder.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
-    session.createProducer(LATER).send(reminder);
+    session.createProducer(LATER).send(delayed(session, "reminder", 1));
   }
 
   private static void overflow(Session session) throws JMSException {

@@ -1,21 +1,23 @@
 package io.levee.activemq;
 
+import static io.levee.Branches.inBranch;
+import static io.levee.Branches.xid;
+import static io.levee.BrokerSetups.adapterView;
+import static io.levee.Jms.nextText;
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.levee.Jms;
 import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
-import jakarta.jms.MessageProducer;
-import jakarta.jms.Queue;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.nio.file.Path;
 import java.util.List;
-import javax.management.ObjectName;
 import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
 import javax.transaction.xa.XAException;
@@ -25,7 +27,6 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.command.XATransactionId;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,29 +103,16 @@ public abstract class XaBrokerCase {
     start(diskReserve);
   }
 
-  public static XATransactionId xid(int number) {
-    XATransactionId xid = new XATransactionId();
-    xid.setFormatId(7);
-    xid.setGlobalTransactionId(new byte[] {(byte) number});
-    xid.setBranchQualifier(new byte[] {1});
-    return xid;
-  }
-
   public static String branch(int number) {
     return "7:%02x:01".formatted(number);
   }
 
   public void send(Session sender, String text) throws JMSException {
-    Queue queue = sender.createQueue(QUEUE);
-    try (MessageProducer producer = sender.createProducer(queue)) {
-      producer.send(sender.createTextMessage(text));
-    }
+    Jms.send(sender, sender.createQueue(QUEUE), text);
   }
 
   public void sendIn(Xid xid, String text) throws Exception {
-    resource.start(xid, XAResource.TMNOFLAGS);
-    send(session, text);
-    resource.end(xid, XAResource.TMSUCCESS);
+    inBranch(resource, xid, () -> send(session, text));
   }
 
   public void prepareSend(int number, String text) throws Exception {
@@ -134,21 +122,16 @@ public abstract class XaBrokerCase {
 
   /** Takes everything from the queue that can be taken. */
   public List<String> drain() throws Exception {
-    try (Connection direct = started(new ActiveMQConnectionFactory(uri()).createConnection())) {
+    try (Connection direct = started(uri())) {
       return QueueDrain.texts(broker, direct.createSession(), new ActiveMQQueue(QUEUE));
     }
   }
 
-  public static Connection started(Connection connection) throws JMSException {
-    connection.start();
-    return connection;
-  }
-
   public Object manage(String operation, Object[] arguments, String... types) throws Exception {
-    ObjectName name =
-        new ObjectName(broker.getBrokerObjectName() + ",service=PersistenceAdapter,instanceName=*");
-    ObjectName view = broker.getManagementContext().queryNames(name, null).iterator().next();
-    return broker.getManagementContext().getMBeanServer().invoke(view, operation, arguments, types);
+    return broker
+        .getManagementContext()
+        .getMBeanServer()
+        .invoke(adapterView(broker), operation, arguments, types);
   }
 
   public Object manage(String operation, int number) throws Exception {
@@ -188,7 +171,7 @@ public abstract class XaBrokerCase {
   public void prepareTake(int number, String text) throws Exception {
     resource.start(xid(number), XAResource.TMNOFLAGS);
     try (MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE))) {
-      assertThat(((TextMessage) consumer.receive(60_000)).getText()).isEqualTo(text);
+      assertThat(nextText(consumer)).isEqualTo(text);
       resource.end(xid(number), XAResource.TMSUCCESS);
       assertThat(resource.prepare(xid(number))).isEqualTo(XAResource.XA_OK);
     }

@@ -36,7 +36,6 @@ final class InspectDocumentTest {
   private static final String FIELDS = "levee-cli/json-output.md";
   private static final List<String> PAGES =
       List.of("docs/operate/inspect.md", FIELDS, "docs/operate/edit.md", "docs/operate/xa.md");
-  private static final Pattern BLOCK = Pattern.compile("(?s)```sh\\R(.*?)```");
   private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
 
   @TempDir private Path data;
@@ -65,10 +64,8 @@ final class InspectDocumentTest {
   }
 
   private static List<String> examples(String page) throws IOException {
-    return BLOCK
-        .matcher(Files.readString(Checkout.file(page)))
-        .results()
-        .flatMap(block -> block.group(1).strip().lines())
+    return Checkout.blocks(Files.readString(Checkout.file(page)), "sh").stream()
+        .flatMap(block -> block.strip().lines())
         .map(String::strip)
         .toList();
   }

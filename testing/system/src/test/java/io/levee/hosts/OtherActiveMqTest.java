@@ -1,8 +1,9 @@
 package io.levee.hosts;
 
+import static io.levee.Branches.xid;
+import static io.levee.Commands.succeed;
 import static io.levee.activemq.XaBrokerCase.branch;
 import static io.levee.activemq.XaBrokerCase.codeOf;
-import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -92,11 +93,6 @@ final class OtherActiveMqTest {
     }
   }
 
-  private static void levee(Object... arguments) {
-    Levee.Result result = Levee.run(arguments);
-    assertThat(result.status()).as("%s", result).isZero();
-  }
-
   @Test
   void aBranchKeepsItsWorkAndItsOwnerThroughAForeignJoinAnExportAndABackup() throws Exception {
     try (TestBroker broker = TestBroker.levee(directory).onActiveMq(jars("newest"))) {
@@ -113,14 +109,14 @@ final class OtherActiveMqTest {
       assertThat(apart.getXAResource().isSameRM(own)).as("the error's remedy").isFalse();
       own.prepare(xid(1));
       send(shop, 2, XAResource.TMNOFLAGS).prepare(xid(2));
-      levee("xa", "commit", broker.directory(), branch(2), "--online", "--yes");
+      succeed("xa", "commit", broker.directory(), branch(2), "--online", "--yes");
 
       broker.kill();
       Path export = directory.resolve("export.jsonl");
       assertThat(Levee.run("export", broker.directory(), export).status()).isNotZero();
-      levee("export", broker.directory(), export, "--in-doubt", "commit");
-      levee("backup", broker.directory(), directory.resolve("backup"));
-      levee("restore", directory.resolve("backup"), directory.resolve("restored"));
+      succeed("export", broker.directory(), export, "--in-doubt", "commit");
+      succeed("backup", broker.directory(), directory.resolve("backup"));
+      succeed("restore", directory.resolve("backup"), directory.resolve("restored"));
       broker.storeIn(directory.resolve("restored")).start();
 
       assertThat(listed(broker, "audit")).isEmpty();
@@ -191,7 +187,7 @@ final class OtherActiveMqTest {
               () -> send(login(broker.url(), "shop"), 2, XAResource.TMNOFLAGS).prepare(xid(2)))
           .isInstanceOf(XAException.class);
 
-      levee("move", broker.directory(), "parked", "--to", "work", "--all", "--online", "--yes");
+      succeed("move", broker.directory(), "parked", "--to", "work", "--all", "--online", "--yes");
 
       assertThat(receive(broker)).isEqualTo("parked");
     }

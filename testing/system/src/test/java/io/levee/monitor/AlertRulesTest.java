@@ -1,5 +1,6 @@
 package io.levee.monitor;
 
+import static io.levee.Commands.isInstalled;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -73,7 +74,7 @@ final class AlertRulesTest {
 
   @BeforeAll
   static void requirePromtool() {
-    assumeTrue(Prometheus.isInstalled(), "prometheus is not installed");
+    assumeTrue(isInstalled("prometheus"), "prometheus is not installed");
   }
 
   /** The first node leads. */

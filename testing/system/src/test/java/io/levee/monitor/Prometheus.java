@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.Checkout;
-import java.io.File;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -22,11 +21,6 @@ final class Prometheus implements AutoCloseable {
 
   private final Http api = Http.onFreePort();
   private final Process process;
-
-  static boolean isInstalled() {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, "prometheus")));
-  }
 
   Prometheus(Path directory, Map<String, List<Http>> jobs) throws IOException {
     Files.writeString(

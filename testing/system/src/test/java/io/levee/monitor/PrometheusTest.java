@@ -1,5 +1,6 @@
 package io.levee.monitor;
 
+import static io.levee.Commands.isInstalled;
 import static io.levee.monitor.Http.await;
 import static io.levee.monitor.Monitored.adapter;
 import static io.levee.monitor.Monitored.send;
@@ -55,7 +56,7 @@ final class PrometheusTest {
 
   @BeforeAll
   static void startPrometheus(@TempDir Path directory) throws IOException {
-    assumeTrue(Prometheus.isInstalled(), "prometheus is not installed");
+    assumeTrue(isInstalled("prometheus"), "prometheus is not installed");
     prometheus =
         new Prometheus(
             directory,

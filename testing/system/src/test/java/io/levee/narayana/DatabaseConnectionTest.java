@@ -1,5 +1,6 @@
 package io.levee.narayana;
 
+import static io.levee.Tasks.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -389,14 +390,10 @@ final class DatabaseConnectionTest {
   /** Narayana's reaper also rolls back from another thread, but not before a whole second. */
   private static FutureTask<Void> rollBackLikeATimeout(CountDownLatch ready) throws Exception {
     Transaction transaction = narayana.transactionManager().getTransaction();
-    FutureTask<Void> rollback =
-        new FutureTask<>(() -> {
-          assertThat(ready.await(60, TimeUnit.SECONDS)).isTrue();
-          transaction.rollback();
-          return null;
-        });
-    new Thread(rollback).start();
-    return rollback;
+    return inBackground(() -> {
+      assertThat(ready.await(60, TimeUnit.SECONDS)).isTrue();
+      transaction.rollback();
+    });
   }
 
   private static Connection connection() throws SQLException {

@@ -1,5 +1,6 @@
 package io.levee.narayana;
 
+import static io.levee.system.Setups.addPlugin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +12,6 @@ import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
@@ -49,17 +49,16 @@ final class LocalJmsJobTest extends XaConsumerCase {
     broker.setBrokerName("spring-job");
     broker.setPersistent(false);
     broker.setUseJmx(false);
-    broker.setPlugins(
-        new BrokerPlugin[] {
-          new BrokerPluginSupport() {
-            @Override
-            public void commitTransaction(
-                ConnectionContext context, TransactionId id, boolean onePhase) throws Exception {
-              if (failNextCommit.getAndSet(false)) {
-                throw new JMSException("the commit fails");
-              }
-              super.commitTransaction(context, id, onePhase);
+    addPlugin(
+        broker,
+        new BrokerPluginSupport() {
+          @Override
+          public void commitTransaction(
+              ConnectionContext context, TransactionId id, boolean onePhase) throws Exception {
+            if (failNextCommit.getAndSet(false)) {
+              throw new JMSException("the commit fails");
             }
+            super.commitTransaction(context, id, onePhase);
           }
         });
     broker.start();

@@ -1,5 +1,6 @@
 package io.levee.narayana;
 
+import static io.levee.Tasks.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,7 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.AfterAll;
@@ -90,12 +91,7 @@ final class XaSessionUnderNarayanaTest {
       assertThatIllegalStateException().as("not enlisted").isThrownBy(session::transaction);
       enlistAndSend(session, "inner");
       Transaction inner = manager.getTransaction();
-      FutureTask<Void> reaper =
-          new FutureTask<>(() -> {
-            inner.rollback();
-            return null;
-          });
-      new Thread(reaper).start();
+      Future<Void> reaper = inBackground(inner::rollback);
       reaper.get();
 
       assertThatIllegalStateException().isThrownBy(session::transaction);

@@ -22,7 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class BadInputTest {
 
-  private static TestReplicas cluster;
+  @AutoClose private static TestReplicas cluster;
   private static Path own;
   private static Path ofAnotherCluster;
 
@@ -58,11 +58,6 @@ class BadInputTest {
     cluster.awaitCaughtUp();
     cluster.stop("c");
     cluster.awaitLeader();
-  }
-
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
   }
 
   @Test

@@ -27,7 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClusterArchiveTest {
 
   @TempDir private static Path root;
-  private static TestReplicas cluster;
+  @AutoClose private static TestReplicas cluster;
   private static final List<String> sent = new ArrayList<>();
 
   private String follower;
@@ -59,11 +59,6 @@ final class ClusterArchiveTest {
             .withReplicaOptions(replica -> replica.withRejoinEmpty(true))
             .withStoreOptions(id -> options)
             .startAll();
-  }
-
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
   }
 
   @BeforeEach

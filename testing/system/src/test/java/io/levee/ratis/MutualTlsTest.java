@@ -29,7 +29,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class MutualTlsTest {
 
-  private static TestReplicas cluster;
+  @AutoClose private static TestReplicas cluster;
   private static ClusterOptions plaintext;
   private static TlsOptions adminTls;
   private static TlsOptions foreign;
@@ -62,11 +62,6 @@ class MutualTlsTest {
       send(single, "orders", "seeded");
     }
     cluster.startAll().awaitCaughtUp();
-  }
-
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
   }
 
   @Test

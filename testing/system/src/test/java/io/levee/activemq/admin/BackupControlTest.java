@@ -1,5 +1,6 @@
 package io.levee.activemq.admin;
 
+import static io.levee.Branches.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

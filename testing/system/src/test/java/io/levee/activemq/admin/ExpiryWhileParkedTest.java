@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQQueue;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ final class ExpiryWhileParkedTest {
   private static final ActiveMQQueue DLQ = new ActiveMQQueue("ActiveMQ.DLQ");
 
   @TempDir private Path directory;
-  private TestBroker broker;
+  @AutoClose private TestBroker broker;
   private Session session;
 
   @BeforeEach
@@ -37,11 +37,6 @@ final class ExpiryWhileParkedTest {
     queue(PARKED).browse();
     await().until(() -> queue(DLQ).getDestinationStatistics().getMessages().getCount() == 1);
     assertThat(retry(DLQ)).isOne();
-  }
-
-  @AfterEach
-  void stop() {
-    broker.close();
   }
 
   @Test

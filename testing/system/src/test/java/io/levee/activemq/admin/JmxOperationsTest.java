@@ -1,5 +1,10 @@
 package io.levee.activemq.admin;
 
+import static io.levee.BrokerSetups.compositeQueue;
+import static io.levee.BrokerSetups.setVirtual;
+import static io.levee.Jms.intsOf;
+import static io.levee.Jms.receiveMessages;
+import static io.levee.system.Setups.defaultPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -29,16 +34,12 @@ import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.jmx.QueueViewMBean;
 import org.apache.activemq.broker.region.Destination;
-import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.MessageReferenceFilter;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.FilePendingQueueMessageStoragePolicy;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
-import org.apache.activemq.broker.region.virtual.VirtualDestination;
-import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.MessageStore;
@@ -312,13 +313,9 @@ final class JmxOperationsTest extends FaultCase {
 
   @Test
   void aMoveIsForwardedAndARetryIsNot() throws Exception {
-    CompositeQueue audited = new CompositeQueue();
-    audited.setName("target");
+    CompositeQueue audited = compositeQueue("target", List.of(QUEUE));
     audited.setForwardOnly(false);
-    audited.setForwardTo(List.of(QUEUE));
-    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
-    virtual.setVirtualDestinations(new VirtualDestination[] {audited});
-    broker.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
+    setVirtual(broker, audited);
     QueueViewMBean queue = fill(Backlog.CACHED);
 
     assertThat(queue.moveMatchingMessagesTo("n < 3", "target")).isEqualTo(3);
@@ -414,7 +411,7 @@ final class JmxOperationsTest extends FaultCase {
 
   private void startBroker() throws Exception {
     adapter.setQueueLookahead(lookahead);
-    PolicyEntry policy = new PolicyEntry();
+    PolicyEntry policy = defaultPolicy(broker);
     policy.setExpireMessagesPeriod(0);
     policy.setMaxPageSize(20);
     if (backlog == Backlog.VM_CURSOR) {
@@ -422,8 +419,6 @@ final class JmxOperationsTest extends FaultCase {
     } else if (backlog == Backlog.FILE_CURSOR) {
       policy.setPendingQueuePolicy(new FilePendingQueueMessageStoragePolicy());
     }
-    broker.setDestinationPolicy(new PolicyMap());
-    broker.getDestinationPolicy().setDefaultEntry(policy);
     broker.setAdvisorySupport(false);
     broker.setUseJmx(true);
     broker.getManagementContext().setCreateConnector(false);
@@ -481,14 +476,8 @@ final class JmxOperationsTest extends FaultCase {
 
   private List<Integer> consume(ActiveMQQueue queue, int count) throws Exception {
     List<Integer> received = new ArrayList<>();
-    inSession(session -> {
-      MessageConsumer consumer = session.createConsumer(queue);
-      while (received.size() < count) {
-        Message message = consumer.receive(30_000);
-        assertThat(message).as("after %s", received).isNotNull();
-        received.add(message.getIntProperty("n"));
-      }
-    });
+    inSession(session ->
+        received.addAll(intsOf("n", receiveMessages(session.createConsumer(queue), count))));
     return received;
   }
 

@@ -1,9 +1,12 @@
 package io.levee.activemq.destination;
 
+import static io.levee.Jms.started;
+import static io.levee.Jms.startedAs;
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.BrokerSetups;
+import io.levee.activemq.FailoverCase;
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.StartedAdapter;
 import io.levee.activemq.schema.BrokerCollections;
@@ -11,16 +14,12 @@ import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQTextMessage;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.store.MessageStore;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +34,7 @@ final class BrokerSequenceTest extends FaultCase {
 
   /** Sends and consumes a message, which leaves the store empty. */
   private static long nextNumber(String url) throws Exception {
-    try (Connection client = new ActiveMQConnectionFactory(url).createConnection()) {
-      client.start();
+    try (Connection client = started(url)) {
       Session session = client.createSession(Session.SESSION_TRANSACTED);
       send(session, "numbered");
       session.commit();
@@ -54,10 +52,7 @@ final class BrokerSequenceTest extends FaultCase {
   }
 
   private Connection subscriber() throws Exception {
-    Connection client = new ActiveMQConnectionFactory(address()).createConnection();
-    client.setClientID("reader");
-    client.start();
-    return client;
+    return startedAs("reader", address());
   }
 
   private static MessageConsumer consumer(Session session, ActiveMQDestination from)
@@ -80,10 +75,8 @@ final class BrokerSequenceTest extends FaultCase {
     try (Connection client = subscriber()) {
       Session session = client.createSession(Session.SESSION_TRANSACTED);
       for (int left = count; left > 0; left--) {
-        try (ActiveMQMessageConsumer consumer = (ActiveMQMessageConsumer) consumer(session, from)) {
-          Awaitility.await()
-              .pollInterval(Duration.ofMillis(5))
-              .until(consumer::getMessageSize, Integer.valueOf(left)::equals);
+        try (MessageConsumer consumer = consumer(session, from)) {
+          FailoverCase.awaitPrefetched(consumer, left);
           assertThat(consumer.receive(60_000).getJMSRedelivered()).as("%d left", left).isFalse();
           session.commit();
         }

@@ -1,12 +1,14 @@
 package io.levee.activemq.destination;
 
+import static io.levee.BrokerSetups.logPolicy;
+import static io.levee.BrokerSetups.logTopics;
+import static io.levee.Tasks.until;
+import static io.levee.system.Setups.addPlugin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.PowerCutCase;
-import io.levee.activemq.TopicLogPlugin;
-import io.levee.activemq.TopicLogPolicy;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
@@ -157,18 +159,17 @@ final class DeadLetterCopiesTest extends PowerCutCase {
 
   @Test
   void aMessageThatArrivesExpiredIsADeadLetterOnlyIfItsTransactionCommits() throws Exception {
-    broker.setPlugins(
-        new BrokerPlugin[] {
-          new BrokerPluginSupport() {
-            @Override
-            public void send(
-                ProducerBrokerExchange producer, org.apache.activemq.command.Message message)
-                throws Exception {
-              if (VIRTUAL.equals(message.getDestination())) {
-                message.setExpiration(1);
-              }
-              super.send(producer, message);
+    addPlugin(
+        broker,
+        new BrokerPluginSupport() {
+          @Override
+          public void send(
+              ProducerBrokerExchange producer, org.apache.activemq.command.Message message)
+              throws Exception {
+            if (VIRTUAL.equals(message.getDestination())) {
+              message.setExpiration(1);
             }
+            super.send(producer, message);
           }
         });
     begin();
@@ -245,8 +246,7 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     restartSession();
     try (MessageConsumer consumer = session.createConsumer(DLQ)) {
       reject(consumer, 1);
-      until(() ->
-          broker.getDestination(DLQ).getDestinationStatistics().getEnqueues().getCount() == 3);
+      until(() -> enqueued(DLQ) == 3);
     }
     session.close();
 
@@ -313,11 +313,7 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     SharedDeadLetterStrategy strategy = new SharedDeadLetterStrategy();
     strategy.setDeadLetterQueue(dead);
     if (logged) {
-      TopicLogPolicy policy = new TopicLogPolicy();
-      policy.setTopic("dead");
-      TopicLogPlugin plugin = new TopicLogPlugin();
-      plugin.setPolicies(List.of(policy));
-      broker.setPlugins(new BrokerPlugin[] {plugin});
+      logTopics(broker, logPolicy("dead"));
     }
     begin(strategy);
     List<MessageConsumer> queues = consumers().subList(0, 2);

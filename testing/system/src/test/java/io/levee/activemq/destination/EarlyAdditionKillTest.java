@@ -1,5 +1,6 @@
 package io.levee.activemq.destination;
 
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQQueue;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,16 +48,11 @@ final class EarlyAdditionKillTest {
   private final List<Thread> clients = new ArrayList<>();
   private volatile boolean sending = true;
   private volatile boolean receiving = true;
-  private TestBroker broker;
+  @AutoClose private TestBroker broker;
 
   @BeforeEach
   void startBroker() throws Exception {
     broker = BrokerSetups.killable(directory).start();
-  }
-
-  @AfterEach
-  void stopBroker() {
-    broker.close();
   }
 
   private void start(Runnable client) {
@@ -69,8 +65,7 @@ final class EarlyAdditionKillTest {
     ActiveMQConnectionFactory factory =
         new ActiveMQConnectionFactory("failover:(" + broker.url() + ")?maxReconnectDelay=100");
     factory.setWatchTopicAdvisories(false);
-    try (Connection connection = factory.createConnection()) {
-      connection.start();
+    try (Connection connection = started(factory.createConnection())) {
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       MessageProducer producer = session.createProducer(QUEUE);
       for (int number = 0; sending; number++) {
@@ -85,8 +80,7 @@ final class EarlyAdditionKillTest {
   /** Connects again by itself, so that it knows which of its acknowledgements were answered. */
   private void receive() {
     while (receiving) {
-      try (Connection connection = BrokerSetups.syncClients(broker).createConnection()) {
-        connection.start();
+      try (Connection connection = started(BrokerSetups.syncClients(broker).createConnection())) {
         Session session = connection.createSession(false, Session.CLIENT_ACKNOWLEDGE);
         receive(session.createConsumer(QUEUE));
       } catch (JMSException expected) {

@@ -1,12 +1,17 @@
 package io.levee.activemq.destination;
 
+import static io.levee.Branches.prepareBranch;
+import static io.levee.Branches.xid;
+import static io.levee.Jms.nextMessage;
+import static io.levee.Jms.receiveMessages;
 import static io.levee.activemq.AdapterInternals.handle;
+import static io.levee.system.Setups.defaultPolicy;
 import static java.util.stream.IntStream.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.TopicLogPlugin;
-import io.levee.activemq.TopicLogPolicy;
+import io.levee.BrokerSetups;
+import io.levee.activemq.FailoverCase;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.store.CollectionInfo;
 import io.levee.system.TestBroker;
@@ -28,22 +33,18 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
-import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
-import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.util.ByteSequence;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -70,11 +71,9 @@ final class RedeliveryMarkTest {
   }
 
   private static void usePriorities(BrokerService service) {
-    PolicyEntry policy = new PolicyEntry();
+    PolicyEntry policy = defaultPolicy(service);
     policy.setPrioritizedMessages(true);
     policy.setMaxPageSize(1_000);
-    service.setDestinationPolicy(new PolicyMap());
-    service.getDestinationPolicy().setDefaultEntry(policy);
   }
 
   @AfterEach
@@ -153,22 +152,6 @@ final class RedeliveryMarkTest {
     }
   }
 
-  private static List<Message> receive(MessageConsumer consumer, int count) throws JMSException {
-    List<Message> messages = new ArrayList<>();
-    while (messages.size() < count) {
-      Message message = consumer.receive(60_000);
-      assertThat(message).as("message %d of %d", messages.size() + 1, count).isNotNull();
-      messages.add(message);
-    }
-    return messages;
-  }
-
-  private static void awaitPrefetched(MessageConsumer consumer, int count) {
-    await()
-        .pollInterval(Duration.ofMillis(5))
-        .until(((ActiveMQMessageConsumer) consumer)::getMessageSize, size -> size == count);
-  }
-
   /**
    * Consumes with a client that allows no redelivery, and so fails if a mark makes it dead-letter a
    * message. Returns the numbers of the marked ones.
@@ -178,7 +161,7 @@ final class RedeliveryMarkTest {
     List<Integer> marked = new ArrayList<>();
     try (Connection client = connect(id, 1_000)) {
       Session session = client.createSession(Session.SESSION_TRANSACTED);
-      for (Message message : receive(consumer(session, from), count)) {
+      for (Message message : receiveMessages(consumer(session, from), count)) {
         if (message.getJMSRedelivered()) {
           assertThat(message.getIntProperty("JMSXDeliveryCount")).isEqualTo(2);
           marked.add(message.getIntProperty("n"));
@@ -214,8 +197,8 @@ final class RedeliveryMarkTest {
       try (Connection client = connect("reader", 100)) {
         MessageConsumer consumer =
             consumer(client.createSession(ActiveMQSession.INDIVIDUAL_ACKNOWLEDGE), destination);
-        awaitPrefetched(consumer, 20);
-        receive(consumer, 6).get(5).acknowledge();
+        FailoverCase.awaitPrefetched(consumer, 20);
+        receiveMessages(consumer, 6).get(5).acknowledge();
       }
       send(destination, 20, 30);
     }
@@ -240,10 +223,10 @@ final class RedeliveryMarkTest {
     sent.beforeMarshall(null);
     ByteSequence properties = sent.getMarshalledProperties();
     session.createProducer(QUEUE).send(sent);
-    receive(open("first", QUEUE, 1), 1);
+    nextMessage(open("first", QUEUE, 1));
     restart();
 
-    ActiveMQMessage again = (ActiveMQMessage) receive(open("second", QUEUE, 1), 1).get(0);
+    ActiveMQMessage again = (ActiveMQMessage) nextMessage(open("second", QUEUE, 1));
 
     assertThat(again.getJMSRedelivered()).isTrue();
     assertThat(again.getMarshalledProperties().getData())
@@ -260,7 +243,7 @@ final class RedeliveryMarkTest {
     broker.start();
     send(QUEUE, 0, 10);
     for (int run = 0; run < 3; run++) {
-      awaitPrefetched(open(null, QUEUE, 4), 4);
+      FailoverCase.awaitPrefetched(open(null, QUEUE, 4), 4);
       restart();
     }
     Queue queue = (Queue) broker.service().getDestination(QUEUE);
@@ -272,17 +255,11 @@ final class RedeliveryMarkTest {
 
   @Test
   void aSubscriptionToALoggedTopicIsMarkedToo() throws Exception {
-    TopicLogPolicy policy = new TopicLogPolicy();
-    policy.setTopic(TOPIC.getPhysicalName());
-    broker.with(service -> {
-      TopicLogPlugin log = new TopicLogPlugin();
-      log.setPolicies(List.of(policy));
-      service.setPlugins(new BrokerPlugin[] {log});
-    });
+    broker.with(BrokerSetups.logTopic(TOPIC.getPhysicalName()));
     broker.start();
     subscribe("reader");
     send(TOPIC, 0, 5);
-    receive(open("reader", TOPIC, 0), 2);
+    receiveMessages(open("reader", TOPIC, 0), 2);
     restart();
 
     assertThat(drainMarked("reader", TOPIC, 5)).containsExactly(0, 1);
@@ -298,18 +275,18 @@ final class RedeliveryMarkTest {
     send(TOPIC, 0, 500);
     send(selected, 0, 500);
     send(OTHER, 0, 10);
-    receive(open(null, QUEUE, 0), 100);
-    receive(open("reader", TOPIC, 10), 5);
+    receiveMessages(open(null, QUEUE, 0), 100);
+    receiveMessages(open("reader", TOPIC, 10), 5);
     Session session = connect(null, 10).createSession(Session.CLIENT_ACKNOWLEDGE);
-    receive(session.createConsumer(selected, "n = 3 OR n = 400"), 2);
+    receiveMessages(session.createConsumer(selected, "n = 3 OR n = 400"), 2);
     try (MessageConsumer leaving = session.createConsumer(OTHER)) {
-      receive(leaving, 1);
+      nextMessage(leaving);
     }
     MessageConsumer waiting = session.createConsumer(live);
     MessageProducer producer = session.createProducer(live);
     for (int n = 0; n < 100; n++) { // each is dispatched before it is stored
       producer.send(numbered(session, n));
-      receive(waiting, 1);
+      nextMessage(waiting);
     }
     send(OTHER, 10, 20);
     restart();
@@ -330,7 +307,7 @@ final class RedeliveryMarkTest {
     try (TestCluster cluster = new TestCluster(directory, "a", "b", "c").each(TestBroker::forked)) {
       broker = cluster.start().awaitLeader();
       send(QUEUE, 0, 200);
-      receive(open(null, QUEUE, 0), 50);
+      receiveMessages(open(null, QUEUE, 0), 50);
       broker.close();
       broker = cluster.awaitLeader();
 
@@ -342,15 +319,11 @@ final class RedeliveryMarkTest {
   void aBranchThatIsRolledBackAfterRestartsLeavesItsMessagesMarked() throws Exception {
     broker.start();
     send(QUEUE, 0, 5);
-    XATransactionId xid = new XATransactionId();
-    xid.setGlobalTransactionId(new byte[] {1});
-    xid.setBranchQualifier(new byte[] {2});
+    Xid xid = xid(1);
     try (Connection client = connect(new ActiveMQXAConnectionFactory(broker.url()), null)) {
       XASession session = ((XAConnection) client).createXASession();
-      session.getXAResource().start(xid, XAResource.TMNOFLAGS);
-      receive(session.createConsumer(QUEUE), 2);
-      session.getXAResource().end(xid, XAResource.TMSUCCESS);
-      session.getXAResource().prepare(xid);
+      prepareBranch(
+          session.getXAResource(), xid, () -> receiveMessages(session.createConsumer(QUEUE), 2));
     }
     restart();
     restart();
@@ -366,7 +339,7 @@ final class RedeliveryMarkTest {
     // vm://localhost would connect the bridge to any running broker.
     TestBroker local = broker.with(it -> it.setBrokerName("local")).start();
     send(QUEUE, 0, 3);
-    receive(open(null, QUEUE, 0), 1);
+    nextMessage(open(null, QUEUE, 0));
     try (TestBroker remote =
         TestBroker.levee(directory.resolve("remote")).with(it -> it.setBrokerName("remote"))) {
       String address = "static:(" + remote.start().url() + ")";
@@ -386,7 +359,7 @@ final class RedeliveryMarkTest {
     long free = directory.toFile().getUsableSpace();
     broker.withLevee(adapter -> adapter.setDiskReserve(String.valueOf(free + free / 8)));
     restart();
-    receive(open(null, QUEUE, 0), 2);
+    receiveMessages(open(null, QUEUE, 0), 2);
     restart();
 
     assertThat(drainMarked(null, QUEUE, 3)).containsExactly(0, 1);
@@ -399,7 +372,7 @@ final class RedeliveryMarkTest {
     for (ActiveMQDestination destination : List.of(QUEUE, OTHER, TOPIC)) {
       send(destination, 0, 2);
       try (Connection client = connect("reader", 10)) {
-        receive(consumer(client.createSession(Session.CLIENT_ACKNOWLEDGE), destination), 1);
+        nextMessage(consumer(client.createSession(Session.CLIENT_ACKNOWLEDGE), destination));
       }
     }
     restart();
@@ -425,7 +398,7 @@ final class RedeliveryMarkTest {
       client.start();
       try (MessageConsumer consumer =
           client.createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE)) {
-        receive(consumer, 3);
+        receiveMessages(consumer, 3);
       }
     }
     restart();
@@ -448,7 +421,7 @@ final class RedeliveryMarkTest {
         noise.send(others.createMessage());
       }
       producer.send(numbered(others, n));
-      receive(waiting, 1).get(0).acknowledge();
+      nextMessage(waiting).acknowledge();
     }
 
     // Each message has a send and at most an acknowledgement.
@@ -460,7 +433,7 @@ final class RedeliveryMarkTest {
     broker.start();
     send(QUEUE, 0, 3_000);
     long before = transactions();
-    receive(open(null, QUEUE, 1_000), 3_000);
+    receiveMessages(open(null, QUEUE, 1_000), 3_000);
     assertThat(transactions() - before).isBetween(3L, 8L);
 
     Session session = connect(null, 1_000).createSession(Session.CLIENT_ACKNOWLEDGE);
@@ -469,7 +442,7 @@ final class RedeliveryMarkTest {
     before = transactions();
     for (int n = 0; n < 100; n++) {
       producer.send(numbered(session, n));
-      receive(waiting, 1);
+      nextMessage(waiting);
     }
     assertThat(transactions() - before).isBetween(100L, 104L);
   }

@@ -1,5 +1,9 @@
 package io.levee.activemq.destination;
 
+import static io.levee.BrokerSetups.policyOf;
+import static io.levee.Jms.nextText;
+import static io.levee.Jms.started;
+import static io.levee.Tasks.inBackground;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +18,6 @@ import jakarta.jms.TextMessage;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.region.Destination;
@@ -22,7 +25,6 @@ import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.policy.SimpleDispatchPolicy;
 import org.apache.activemq.command.ActiveMQTextMessage;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -200,11 +202,8 @@ final class SubscriptionPagingTest extends FaultCase {
   }
 
   private PolicyEntry delayingPolicy() {
-    PolicyEntry policy = new PolicyEntry();
+    PolicyEntry policy = policyOf(broker, TOPIC);
     policy.setDispatchPolicy(new DelayingPolicy());
-    PolicyMap policies = new PolicyMap();
-    policies.put(TOPIC, policy);
-    broker.setDestinationPolicy(policies);
     return policy;
   }
 
@@ -213,9 +212,7 @@ final class SubscriptionPagingTest extends FaultCase {
     factory.setClientID(clientId);
     factory.setWatchTopicAdvisories(false);
     factory.getPrefetchPolicy().setAll(0); // the broker pages in only when the test receives
-    Connection connection = factory.createConnection();
-    connection.start();
-    return connection;
+    return started(factory.createConnection());
   }
 
   private static MessageConsumer subscribe(Connection connection) throws JMSException {
@@ -250,8 +247,7 @@ final class SubscriptionPagingTest extends FaultCase {
 
   /** Returns once the message is stored. */
   private Future<Void> publishDelayed(int mode) throws InterruptedException {
-    FutureTask<Void> send = new FutureTask<>(() -> publish(mode, DELAYED));
-    new Thread(send).start();
+    Future<Void> send = inBackground(() -> publish(mode, DELAYED));
     assertThat(stored.await(60, SECONDS)).isTrue();
     return send;
   }
@@ -263,9 +259,7 @@ final class SubscriptionPagingTest extends FaultCase {
 
   private static void expect(MessageConsumer consumer, String... texts) throws JMSException {
     for (String text : texts) {
-      TextMessage message = (TextMessage) consumer.receive(60_000);
-      assertThat(message).as(text).isNotNull();
-      assertThat(message.getText()).isEqualTo(text);
+      assertThat(nextText(consumer)).isEqualTo(text);
     }
   }
 

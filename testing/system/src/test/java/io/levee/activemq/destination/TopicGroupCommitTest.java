@@ -1,18 +1,19 @@
 package io.levee.activemq.destination;
 
+import static io.levee.Jms.nextText;
+import static io.levee.Tasks.until;
 import static io.levee.activemq.AdapterInternals.handle;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.levee.Jms;
 import io.levee.activemq.PowerCutCase;
 import io.levee.activemq.schema.BrokerCollections;
 import jakarta.jms.MessageConsumer;
-import jakarta.jms.MessageProducer;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -48,14 +49,7 @@ final class TopicGroupCommitTest extends PowerCutCase {
   }
 
   private static void publish(Session session, String... texts) throws Exception {
-    MessageProducer producer = session.createProducer(TOPIC);
-    for (String text : texts) {
-      producer.send(session.createTextMessage(text));
-    }
-  }
-
-  private static String receive(MessageConsumer consumer) throws Exception {
-    return ((TextMessage) consumer.receive(60_000)).getText();
+    Jms.send(session, TOPIC, texts);
   }
 
   /**
@@ -88,7 +82,7 @@ final class TopicGroupCommitTest extends PowerCutCase {
     resumeSyncs();
     for (Future<Void> send : sends) {
       send.get(60, SECONDS);
-      assertThat(receive(subscriber)).isEqualTo("price");
+      assertThat(nextText(subscriber)).isEqualTo("price");
     }
     assertThat(syncs() - before).isBetween(1L, 2L);
     assertThat(cutPower()).isEqualTo(Map.of("prices", (long) producers));
@@ -111,10 +105,10 @@ final class TopicGroupCommitTest extends PowerCutCase {
     MessageConsumer retroactive =
         session.createConsumer(new ActiveMQTopic("prices?consumer.retroactive=true"));
     for (MessageConsumer consumer : List.of(subscriber, retroactive)) {
-      assertThat(List.of(receive(consumer), receive(consumer))).containsExactly("first", "second");
+      assertThat(List.of(nextText(consumer), nextText(consumer)))
+          .containsExactly("first", "second");
     }
-    assertThat(broker.getDestination(TOPIC).getDestinationStatistics().getEnqueues().getCount())
-        .isEqualTo(2);
+    assertThat(enqueued(TOPIC)).isEqualTo(2);
     assertThat(cutPower()).isEqualTo(Map.of("prices", 2L));
   }
 
@@ -281,7 +275,7 @@ final class TopicGroupCommitTest extends PowerCutCase {
 
     int[] next = new int[PRODUCERS];
     for (int i = 0; i < PRODUCERS * each; i++) {
-      String[] parts = receive(subscriber).split(" ", 2);
+      String[] parts = nextText(subscriber).split(" ", 2);
       assertThat(Integer.parseInt(parts[1])).isEqualTo(next[Integer.parseInt(parts[0])]++);
     }
     for (Future<Void> send : sends) {

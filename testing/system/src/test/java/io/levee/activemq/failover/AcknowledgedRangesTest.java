@@ -1,5 +1,7 @@
 package io.levee.activemq.failover;
 
+import static io.levee.Jms.receive;
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,11 +11,9 @@ import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import jakarta.jms.TransactionRolledBackException;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Test;
@@ -30,27 +30,18 @@ final class AcknowledgedRangesTest extends XaBrokerCase {
     String settings =
         "?maxReconnectDelay=10&jms.consumerFailoverRedeliveryWaitPeriod=2000"
             + "&jms.redeliveryPolicy.initialRedeliveryDelay=0";
-    return started(
-        new ActiveMQConnectionFactory("failover:(" + uri() + ")" + settings).createConnection());
+    return started("failover:(" + uri() + ")" + settings);
   }
 
   private void putForTwo(MessageConsumer ours) throws Exception {
-    try (Connection other = started(new ActiveMQConnectionFactory(uri()).createConnection());
+    try (Connection other = started(uri());
         Session transacted = other.createSession(Session.SESSION_TRANSACTED);
         MessageConsumer theirs = transacted.createConsumer(transacted.createQueue(QUEUE))) {
       put(ALL.toArray(String[]::new));
-      assertThat(texts(ours, 3)).containsExactly("1", "3", "5");
-      assertThat(texts(theirs, 1)).containsExactly("2");
+      assertThat(receive(ours, 3)).containsExactly("1", "3", "5");
+      assertThat(receive(theirs, 1)).containsExactly("2");
     }
     await().until(() -> ((ActiveMQMessageConsumer) ours).getMessageSize() == ALL.size() - 3);
-  }
-
-  private static List<String> texts(MessageConsumer consumer, int count) throws JMSException {
-    List<String> texts = new ArrayList<>();
-    while (texts.size() < count) {
-      texts.add(((TextMessage) consumer.receive(60_000)).getText());
-    }
-    return texts;
   }
 
   private void restartAtTheSameAddress() throws Exception {
@@ -78,7 +69,7 @@ final class AcknowledgedRangesTest extends XaBrokerCase {
       restartAtTheSameAddress();
       assertThatThrownBy(transacted::commit).isInstanceOf(TransactionRolledBackException.class);
       for (int count : commits) {
-        List<String> received = texts(consumer, count);
+        List<String> received = receive(consumer, count);
         transacted.commit();
         left.removeAll(received);
       }

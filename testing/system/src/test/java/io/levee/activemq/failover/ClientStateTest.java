@@ -1,10 +1,11 @@
 package io.levee.activemq.failover;
 
+import static io.levee.Jms.receive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.Branches;
 import io.levee.activemq.FailoverCase;
-import io.levee.activemq.XaBrokerCase;
 import io.levee.system.TestBroker.Store;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -152,7 +153,7 @@ final class ClientStateTest extends FailoverCase {
     assertThat(booked).isEmpty();
     assertThat(stored(B)).isZero();
 
-    client.resource.end(XaBrokerCase.xid(branch), XAResource.TMFAIL);
+    client.resource.end(Branches.xid(branch), XAResource.TMFAIL);
     client.rollback(branch);
     processUntil(client.session.createConsumer(A), "second");
     assertBookedOnce("first", "second");

@@ -1,8 +1,9 @@
 package io.levee.activemq.failover;
 
-import static io.levee.activemq.XaBrokerCase.xid;
+import static io.levee.Branches.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.Jms;
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.PowerCutCase;
 import jakarta.jms.XAConnection;
@@ -46,7 +47,7 @@ final class FenceSyncTest extends PowerCutCase {
 
   private static Void work(XASession session, int branch, int flags) throws Exception {
     session.getXAResource().start(xid(branch), flags);
-    FailoverCase.send(session, FailoverCase.B, "part");
+    Jms.send(session, FailoverCase.B, "part");
     session.getXAResource().end(xid(branch), XAResource.TMSUCCESS);
     return null;
   }

@@ -1,11 +1,14 @@
 package io.levee.activemq.failover;
 
+import static io.levee.Branches.xid;
+import static io.levee.Jms.receive;
+import static io.levee.Tasks.until;
 import static io.levee.activemq.XaBrokerCase.codeOf;
-import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.levee.Jms;
 import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.LeveePersistenceAdapter;
@@ -265,7 +268,7 @@ final class JoinedBranchesTest extends FailoverCase {
     shareABranch(true);
     owner.prepareAndCommit(1);
     owner.begin(9);
-    send(owner.session, A, "another branch");
+    Jms.send(owner.session, A, "another branch");
     owner.end(9);
     joiner.resource.start(xid(9), XAResource.TMJOIN);
     joiner.end(9);
@@ -283,7 +286,7 @@ final class JoinedBranchesTest extends FailoverCase {
             replayed.get(0),
             () -> {
               new Thread(close).start();
-              eventually(() -> threadsAreIn(BranchLocks.class, "take", 2));
+              until(() -> threadsAreIn(BranchLocks.class, "take", 2));
               return codeOf(() -> owner.resource.commit(replayed.get(1), false));
             });
 
@@ -329,7 +332,7 @@ final class JoinedBranchesTest extends FailoverCase {
         new XATransactionId(xid(1)),
         () -> {
           new Thread(replay).start();
-          eventually(() -> replay.isDone() || threadsAreIn(BranchLocks.class, "take", 2));
+          until(() -> replay.isDone() || threadsAreIn(BranchLocks.class, "take", 2));
           assertThat(replay).isNotDone();
           return null;
         });
@@ -365,9 +368,9 @@ final class JoinedBranchesTest extends FailoverCase {
     Future<?> closed;
     synchronized (lock.get(broker.getDestination(A).getConsumers().get(0))) {
       ended = threads.submit(() -> assertDoesNotThrow(() -> joiner.end(1)));
-      eventually(() -> threadsAreIn(PrefetchSubscription.class, "acknowledge", 1));
+      until(() -> threadsAreIn(PrefetchSubscription.class, "acknowledge", 1));
       closed = threads.submit(() -> assertDoesNotThrow(() -> owner.connection.close()));
-      eventually(() -> closed.isDone() || threadsAreIn(BranchLocks.class, "take", 2));
+      until(() -> closed.isDone() || threadsAreIn(BranchLocks.class, "take", 2));
     }
     threads.shutdown();
     ended.get();
@@ -394,7 +397,7 @@ final class JoinedBranchesTest extends FailoverCase {
         (ActiveMQConnection)
             connect(new ActiveMQConnectionFactory(broker.getTransportConnectors().get(0).getUri()));
     var session = plain.createSession(Session.SESSION_TRANSACTED);
-    send(session, B, "local");
+    Jms.send(session, B, "local");
     roundTrip(plain);
     assertThat(stateOf(plain).failover).isNull();
     assertThat(stateOf(plain).open).isEmpty();

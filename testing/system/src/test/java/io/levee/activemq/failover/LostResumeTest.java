@@ -1,7 +1,9 @@
 package io.levee.activemq.failover;
 
+import static io.levee.Branches.xid;
+import static io.levee.Jms.send;
+import static io.levee.Tasks.until;
 import static io.levee.activemq.XaBrokerCase.codeOf;
-import static io.levee.activemq.XaBrokerCase.xid;
 import static javax.transaction.xa.XAException.XA_RBCOMMFAIL;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -90,7 +92,7 @@ final class LostResumeTest extends FailoverCase {
         ((ActiveMQConnection) client.connection).getTransport().narrow(FailoverTransport.class);
     transport.handleTransportFailure(new IOException("cut by the test"));
     ignored.join();
-    eventually(transport::isConnected);
+    until(transport::isConnected);
 
     reconnect(client.connection);
     client.end(1);

@@ -1,7 +1,13 @@
 package io.levee.activemq.failover;
 
+import static io.levee.Branches.inBranch;
+import static io.levee.Branches.xid;
+import static io.levee.Jms.receive;
+import static io.levee.Jms.send;
+import static io.levee.Tasks.inBackground;
+import static io.levee.Tasks.task;
+import static io.levee.Tasks.until;
 import static io.levee.activemq.XaBrokerCase.codeOf;
-import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,6 +36,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -97,9 +104,7 @@ final class NamedConnectionFactoryTest extends FailoverCase {
     assertThatThrownBy(() -> sender.send(message)).isInstanceOf(IllegalStateException.class);
     resource.rollback(xid(1));
 
-    resource.start(xid(2), XAResource.TMNOFLAGS);
-    producer.send(message);
-    resource.end(xid(2), XAResource.TMSUCCESS);
+    inBranch(resource, xid(2), () -> producer.send(message));
     resource.commit(xid(2), true);
     assertThat(stored(B)).isEqualTo(1);
   }
@@ -121,7 +126,7 @@ final class NamedConnectionFactoryTest extends FailoverCase {
   }
 
   /** Starts branch 1, and a send that stops before ActiveMQ's client reads the branch's id. */
-  private FutureTask<Void> holdASendUntil(CompletableFuture<Void> goOn) throws Exception {
+  private Future<Void> holdASendUntil(CompletableFuture<Void> goOn) throws Exception {
     CompletableFuture<Void> sending = new CompletableFuture<>();
     activeMq.setTransformer(
         new MessageTransformerSupport() {
@@ -139,12 +144,7 @@ final class NamedConnectionFactoryTest extends FailoverCase {
         });
     open();
     resource.start(xid(1), XAResource.TMNOFLAGS);
-    FutureTask<Void> work =
-        new FutureTask<>(() -> {
-          send(session, B, "at the timeout");
-          return null;
-        });
-    new Thread(work).start();
+    Future<Void> work = inBackground(() -> send(session, B, "at the timeout"));
     sending.join();
     return work;
   }
@@ -152,12 +152,8 @@ final class NamedConnectionFactoryTest extends FailoverCase {
   @Test
   void aTimeoutWaitsForASendThatHasPassedTheCheck() throws Exception {
     CompletableFuture<Void> goOn = new CompletableFuture<>();
-    FutureTask<Void> work = holdASendUntil(goOn);
-    FutureTask<Void> timeout =
-        new FutureTask<>(() -> {
-          resource.end(xid(1), XAResource.TMFAIL);
-          return null;
-        });
+    Future<Void> work = holdASendUntil(goOn);
+    FutureTask<Void> timeout = task(() -> resource.end(xid(1), XAResource.TMFAIL));
     Thread reaper = new Thread(timeout);
     reaper.start();
     while (!timeout.isDone() && !isWaitingForTheSend(reaper)) {
@@ -178,7 +174,7 @@ final class NamedConnectionFactoryTest extends FailoverCase {
   @Test
   void aSendThatStaysBlockedDoesNotKeepATimeoutFromRollingBack() throws Exception {
     CompletableFuture<Void> goOn = new CompletableFuture<>();
-    FutureTask<Void> work = holdASendUntil(goOn);
+    Future<Void> work = holdASendUntil(goOn);
     resource.end(xid(1), XAResource.TMFAIL);
     resource.rollback(xid(1));
     goOn.complete(null);
@@ -199,7 +195,7 @@ final class NamedConnectionFactoryTest extends FailoverCase {
       narayana.begin();
       narayana.setTransactionTimeout(0); // it is kept per thread
       narayana.getTransaction().enlistResource(resource);
-      eventually(hasRolledBack(narayana.getTransaction()));
+      until(hasRolledBack(narayana.getTransaction()));
       assertThatThrownBy(() -> send(session, B, "too late")).hasMessageContaining("not enlisted");
       narayana.rollback();
     }

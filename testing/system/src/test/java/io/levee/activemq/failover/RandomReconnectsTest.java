@@ -1,5 +1,7 @@
 package io.levee.activemq.failover;
 
+import static io.levee.Jms.send;
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.FailoverCase;
@@ -15,7 +17,6 @@ import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,10 +32,8 @@ import java.util.stream.IntStream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
-import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.command.XATransactionId;
-import org.apache.activemq.transport.failover.FailoverTransport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -69,9 +68,9 @@ final class RandomReconnectsTest extends FailoverCase {
     try {
       disrupt(connections);
       // The count leaves out what a prepared branch holds, and that branch may still roll back.
-      eventually(() -> workers.stream().anyMatch(Future::isDone) || stored(A) == 0);
+      until(() -> workers.stream().anyMatch(Future::isDone) || stored(A) == 0);
       int all = CUTS * ORDERS_PER_CUT;
-      eventually(() -> workers.stream().anyMatch(Future::isDone) || booked.size() >= all);
+      until(() -> workers.stream().anyMatch(Future::isDone) || booked.size() >= all);
     } finally {
       stopped = true;
       threads.shutdown();
@@ -95,10 +94,7 @@ final class RandomReconnectsTest extends FailoverCase {
       }
       feeder.commit();
       LockSupport.parkNanos(random.nextInt(40_000_000));
-      ((ActiveMQConnection) connections.get(random.nextInt(connections.size())))
-          .getTransport()
-          .narrow(FailoverTransport.class)
-          .handleTransportFailure(new IOException("cut by the test"));
+      cut(connections.get(random.nextInt(connections.size())));
     }
   }
 

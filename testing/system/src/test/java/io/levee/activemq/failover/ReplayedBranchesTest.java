@@ -1,8 +1,12 @@
 package io.levee.activemq.failover;
 
+import static io.levee.Jms.receive;
+import static io.levee.Jms.send;
+import static io.levee.Tasks.until;
 import static javax.transaction.xa.XAException.XA_RBCOMMFAIL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.Branches;
 import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.LeveePersistenceAdapter;
@@ -211,7 +215,7 @@ final class ReplayedBranchesTest extends FailoverCase {
     fail(Failover.RESTART, client);
     assertThat(storedFences()).isEqualTo(1);
     client.connection.close();
-    eventually(() -> storedFences() == 0);
+    until(() -> storedFences() == 0);
   }
 
   private long storedFences() throws IOException {
@@ -244,7 +248,7 @@ final class ReplayedBranchesTest extends FailoverCase {
     XaClient client = startWithClient(Failover.RESTART);
     client.sendAndEnd(1, "first half");
     XaClient joiner = new XaClient(this, url());
-    joiner.resource.start(XaBrokerCase.xid(1), XAResource.TMJOIN);
+    joiner.resource.start(Branches.xid(1), XAResource.TMJOIN);
     joiner.send("second half");
     joiner.end(1);
     joiner.connection.close();
@@ -259,7 +263,7 @@ final class ReplayedBranchesTest extends FailoverCase {
   void aResumedBranchDoesNotCommitWithoutItsFirstHalf(Failover failover) throws Exception {
     XaClient client = startWithClient(failover);
     client.sendAndEnd(1, "first half");
-    client.resource.start(XaBrokerCase.xid(1), XAResource.TMRESUME);
+    client.resource.start(Branches.xid(1), XAResource.TMRESUME);
     client.send("second half");
     client.end(1);
     fail(failover, client);
@@ -267,7 +271,7 @@ final class ReplayedBranchesTest extends FailoverCase {
     assertThat(stored(B)).isZero();
 
     client.sendAndEnd(2, "first half");
-    client.resource.start(XaBrokerCase.xid(2), XAResource.TMRESUME);
+    client.resource.start(Branches.xid(2), XAResource.TMRESUME);
     client.send("second half");
     client.end(2);
     client.prepareAndCommit(2);

@@ -1,9 +1,14 @@
 package io.levee.activemq.failover;
 
+import static io.levee.Branches.prepareBranch;
+import static io.levee.Jms.receive;
+import static io.levee.Jms.send;
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.levee.Branches;
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.XaBrokerCase;
 import io.levee.system.TestBroker.Store;
@@ -76,7 +81,7 @@ final class ReplayedTransactionsTest extends FailoverCase {
   }
 
   private void begin() throws XAException {
-    xid = XaBrokerCase.xid(++branches);
+    xid = Branches.xid(++branches);
     resource.start(xid, XAResource.TMNOFLAGS);
   }
 
@@ -109,7 +114,7 @@ final class ReplayedTransactionsTest extends FailoverCase {
       }
       case EXPIRED -> {
         producer.send(A, message, DeliveryMode.NON_PERSISTENT, 4, 1);
-        eventually(((ActiveMQMessage) message)::isExpired); // so its replay is dropped
+        until(((ActiveMQMessage) message)::isExpired); // so its replay is dropped
       }
     }
   }
@@ -429,7 +434,7 @@ final class ReplayedTransactionsTest extends FailoverCase {
     roundTrip(client);
     resource.commit(xid, false);
     assertThat(stored(B)).isEqualTo(1);
-    assertThat(XaBrokerCase.codeOf(() -> resource.commit(XaBrokerCase.xid(99), false)))
+    assertThat(XaBrokerCase.codeOf(() -> resource.commit(Branches.xid(99), false)))
         .isEqualTo(XAException.XAER_NOTA);
   }
 
@@ -485,11 +490,8 @@ final class ReplayedTransactionsTest extends FailoverCase {
     startWithXaClient(Store.LEVEE);
     XASession sender = ((XAConnection) client).createXASession();
     branches = order;
-    Xid sent = XaBrokerCase.xid(2 - order);
-    sender.getXAResource().start(sent, XAResource.TMNOFLAGS);
-    send(sender, B, "first");
-    sender.getXAResource().end(sent, XAResource.TMSUCCESS);
-    sender.getXAResource().prepare(sent);
+    Xid sent = Branches.xid(2 - order);
+    prepareBranch(sender.getXAResource(), sent, () -> send(sender, B, "first"));
     commitOnAnotherConnection(sent);
     receiveInBranch(session.createConsumer(A), A);
     end();
@@ -561,7 +563,7 @@ final class ReplayedTransactionsTest extends FailoverCase {
         };
     target.setMessageListener(message -> {});
     client.createConnectionConsumer(A, null, () -> worker, 1);
-    eventually(() -> dispatched.getCount() == 0);
+    until(() -> dispatched.getCount() == 0);
   }
 
   @ParameterizedTest

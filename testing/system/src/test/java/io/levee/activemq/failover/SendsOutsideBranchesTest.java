@@ -1,6 +1,7 @@
 package io.levee.activemq.failover;
 
-import static io.levee.activemq.XaBrokerCase.xid;
+import static io.levee.Branches.xid;
+import static io.levee.Jms.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,7 +1,9 @@
 package io.levee.activemq.failover;
 
+import static io.levee.Branches.xid;
+import static io.levee.Jms.receive;
+import static io.levee.Tasks.until;
 import static io.levee.activemq.XaBrokerCase.codeOf;
-import static io.levee.activemq.XaBrokerCase.xid;
 import static javax.transaction.xa.XAException.XA_RBCOMMFAIL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -159,7 +161,7 @@ final class SilentConsumersTest extends FailoverCase {
 
     clock.advance(Duration.ofSeconds(10));
     emptyBranch();
-    eventually(() -> requests.get() == 2);
+    until(() -> requests.get() == 2);
     client.end(2);
     client.rollback(2);
     MessageConsumer other = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(A);
@@ -201,7 +203,7 @@ final class SilentConsumersTest extends FailoverCase {
       int each = refused;
       assertThat(codeOf(() -> client.prepare(each))).isEqualTo(XA_RBCOMMFAIL);
     }
-    eventually(() -> broker.getDestination(A).getConsumers().isEmpty());
+    until(() -> broker.getDestination(A).getConsumers().isEmpty());
 
     client.begin(5);
     client.send(receive(client.session.createConsumer(A), 1).get(0));

@@ -1,7 +1,10 @@
 package io.levee.activemq.failover;
 
+import static io.levee.Branches.xid;
+import static io.levee.Jms.receive;
+import static io.levee.Jms.send;
+import static io.levee.Tasks.until;
 import static io.levee.activemq.XaBrokerCase.codeOf;
-import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -81,7 +84,7 @@ final class StaleMessagesTest extends FailoverCase {
   }
 
   private void deliverOneToEach(int firstBranch) throws XAException {
-    eventually(() -> dispatched.get() == firstBranch + SESSIONS);
+    until(() -> dispatched.get() == firstBranch + SESSIONS);
     for (int i = 0; i < SESSIONS; i++) {
       sessions.get(i).getXAResource().start(xid(firstBranch + i), XAResource.TMNOFLAGS);
       sessions.get(i).run();

@@ -1,5 +1,6 @@
 package io.levee.activemq.failover;
 
+import io.levee.Branches;
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.XaBrokerCase;
 import jakarta.jms.JMSException;
@@ -26,7 +27,7 @@ final class XaClient {
   }
 
   void begin(int branch) throws XAException {
-    resource.start(XaBrokerCase.xid(branch), XAResource.TMNOFLAGS);
+    resource.start(Branches.xid(branch), XAResource.TMNOFLAGS);
   }
 
   void send(String text) throws JMSException {
@@ -34,19 +35,19 @@ final class XaClient {
   }
 
   void end(int branch) throws XAException {
-    resource.end(XaBrokerCase.xid(branch), XAResource.TMSUCCESS);
+    resource.end(Branches.xid(branch), XAResource.TMSUCCESS);
   }
 
   int prepare(int branch) throws XAException {
-    return resource.prepare(XaBrokerCase.xid(branch));
+    return resource.prepare(Branches.xid(branch));
   }
 
   void commit(int branch) throws XAException {
-    resource.commit(XaBrokerCase.xid(branch), false);
+    resource.commit(Branches.xid(branch), false);
   }
 
   void rollback(int branch) throws XAException {
-    resource.rollback(XaBrokerCase.xid(branch));
+    resource.rollback(Branches.xid(branch));
   }
 
   void sendAndEnd(int branch, String text) throws JMSException, XAException {

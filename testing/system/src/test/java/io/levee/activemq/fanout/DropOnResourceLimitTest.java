@@ -1,6 +1,8 @@
 package io.levee.activemq.fanout;
 
-import static io.levee.activemq.PowerCutCase.until;
+import static io.levee.BrokerSetups.compositeQueue;
+import static io.levee.Tasks.inBackground;
+import static io.levee.Tasks.until;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,7 +19,6 @@ import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQMessageProducer;
 import org.apache.activemq.AsyncCallback;
 import org.apache.activemq.broker.region.Destination;
-import org.apache.activemq.broker.region.virtual.CompositeQueue;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,10 +36,7 @@ final class DropOnResourceLimitTest extends FanOutCase {
   @BeforeEach
   void allowDropping() {
     virtualTopic.setDropOnResourceLimit(true);
-    CompositeQueue composite = new CompositeQueue();
-    composite.setName(COMPOSITE.getPhysicalName());
-    composite.setForwardTo(List.of(VIRTUAL, QUEUE));
-    virtuals.add(composite);
+    virtuals.add(compositeQueue(COMPOSITE.getPhysicalName(), List.of(VIRTUAL, QUEUE)));
   }
 
   private Destination startWithFullQueue(long timeoutMillis) throws Exception {

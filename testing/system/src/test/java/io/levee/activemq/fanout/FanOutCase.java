@@ -1,27 +1,20 @@
 package io.levee.activemq.fanout;
 
-import static io.levee.activemq.PowerCutCase.until;
+import static io.levee.Jms.delayed;
+import static io.levee.Tasks.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.Stomp;
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.TransactedClient;
-import io.levee.system.LoginBrokerService;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
-import jakarta.jms.Message;
 import jakarta.jms.Session;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import org.apache.activemq.ActiveMQConnection;
-import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
@@ -32,12 +25,10 @@ import org.apache.activemq.broker.region.virtual.VirtualTopic;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.fusesource.mqtt.client.BlockingConnection;
 import org.fusesource.mqtt.client.MQTT;
 import org.fusesource.mqtt.client.QoS;
-import org.junit.jupiter.api.AfterEach;
 
 /** A broker with a virtual topic, and every way to publish to it. */
 abstract class FanOutCase extends FaultCase {
@@ -54,10 +45,6 @@ abstract class FanOutCase extends FaultCase {
     STOMP
   }
 
-  interface Action {
-    void run() throws Exception;
-  }
-
   static final ActiveMQTopic VIRTUAL = new ActiveMQTopic("VirtualTopic.events");
   static final ActiveMQQueue HEALTHY = new ActiveMQQueue("Consumer.healthy.VirtualTopic.events");
   static final ActiveMQQueue OTHER = new ActiveMQQueue("Consumer.other.VirtualTopic.events");
@@ -66,7 +53,6 @@ abstract class FanOutCase extends FaultCase {
   final List<VirtualDestination> virtuals = new ArrayList<>(List.of(virtualTopic));
   final List<DestinationInterceptor> interceptors = new ArrayList<>();
   private final PolicyMap policies = new PolicyMap();
-  private final List<AutoCloseable> clients = new ArrayList<>();
 
   final PolicyEntry policy(ActiveMQDestination destination) {
     PolicyEntry policy = new PolicyEntry();
@@ -90,31 +76,10 @@ abstract class FanOutCase extends FaultCase {
     broker.getDestination(OTHER);
   }
 
-  @AfterEach
-  final void closeClients() throws Exception {
-    for (AutoCloseable client : clients) {
-      client.close();
-    }
-  }
-
-  final ActiveMQConnection connect() throws JMSException {
-    ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(address());
-    factory.setWatchTopicAdvisories(false);
-    factory.setClientID("client-" + clients.size());
-    ActiveMQConnection connection = (ActiveMQConnection) factory.createConnection();
-    clients.add(connection);
-    connection.start();
-    return connection;
-  }
-
-  final Session session() throws JMSException {
-    return connect().createSession(Session.AUTO_ACKNOWLEDGE);
-  }
-
   /** A client whose transaction has begun. */
   final TransactedClient begin(TransactedClient.Kind kind) throws Exception {
     TransactedClient client = new TransactedClient(address() + "?jms.clientID=transacted", kind);
-    clients.add(client);
+    connections.add(client.connection);
     client.begin();
     return client;
   }
@@ -147,9 +112,7 @@ abstract class FanOutCase extends FaultCase {
   /** Returns when the job has been fired and is gone. */
   final void schedule(ActiveMQDestination to) throws Exception {
     inSession(session -> {
-      Message message = session.createTextMessage("m");
-      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
-      session.createProducer(null).send(to, message);
+      session.createProducer(null).send(to, delayed(session, "m", 1));
     });
     awaitNoJobs();
   }
@@ -187,10 +150,7 @@ abstract class FanOutCase extends FaultCase {
   }
 
   private void publishStomp() throws Exception {
-    StompConnection client = new StompConnection();
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port("stomp"))) {
-      client.open(socket);
-      client.connect(LoginBrokerService.USER, LoginBrokerService.PASSWORD);
+    try (Stomp client = new Stomp(port("stomp"))) {
       client.send(
           "/topic/" + VIRTUAL.getTopicName(),
           "m",
@@ -198,19 +158,6 @@ abstract class FanOutCase extends FaultCase {
           new HashMap<>(Map.of("persistent", "true", "receipt", "1")));
       assertThat(client.receive(60_000).getAction()).isEqualTo("RECEIPT");
     }
-  }
-
-  static FutureTask<Void> task(Action action) {
-    return new FutureTask<>(() -> {
-      action.run();
-      return null;
-    });
-  }
-
-  static Future<Void> inBackground(Action action) {
-    FutureTask<Void> task = task(action);
-    new Thread(task).start();
-    return task;
   }
 
   /** Puts a destination at its memory limit, where a purge leaves it. */
@@ -223,13 +170,5 @@ abstract class FanOutCase extends FaultCase {
 
   static long blockedSends(Destination queue) {
     return queue.getDestinationStatistics().getBlockedSends().getCount();
-  }
-
-  final int stored(ActiveMQDestination name) throws Exception {
-    return broker.getDestination(name).getMessageStore().getMessageCount();
-  }
-
-  final long enqueued(ActiveMQDestination name) throws Exception {
-    return broker.getDestination(name).getDestinationStatistics().getEnqueues().getCount();
   }
 }

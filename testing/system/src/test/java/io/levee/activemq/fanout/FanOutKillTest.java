@@ -1,5 +1,8 @@
 package io.levee.activemq.fanout;
 
+import static io.levee.Jms.nextText;
+import static io.levee.Jms.started;
+import static io.levee.Tasks.inBackground;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,13 +14,12 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -48,7 +50,7 @@ final class FanOutKillTest {
   @Test
   void everyDestinationHasEveryConfirmedMessageOnce() throws Exception {
     killable = BrokerSetups.killable(directory);
-    List<FutureTask<Void>> producers = new ArrayList<>();
+    List<Future<Void>> producers = new ArrayList<>();
     for (int kill = 0; kill < KILLS; kill++) {
       try (TestBroker broker = killable.start()) {
         if (kill == 0) {
@@ -64,7 +66,7 @@ final class FanOutKillTest {
 
     try (TestBroker broker = killable.start();
         Connection connection = connect(broker)) {
-      for (FutureTask<Void> producer : producers) {
+      for (Future<Void> producer : producers) {
         producer.get(60, SECONDS);
       }
       Session session = connection.createSession(Session.DUPS_OK_ACKNOWLEDGE);
@@ -88,9 +90,7 @@ final class FanOutKillTest {
     factory.setClientID("subscriber");
     factory.setCheckForDuplicates(false);
     factory.setSendAcksAsync(true);
-    Connection connection = factory.createConnection();
-    connection.start();
-    return connection;
+    return started(factory.createConnection());
   }
 
   private static void subscribe(TestBroker broker) throws JMSException {
@@ -103,10 +103,8 @@ final class FanOutKillTest {
     }
   }
 
-  private FutureTask<Void> startProducer(int number) {
-    FutureTask<Void> task = new FutureTask<>(() -> produce(number));
-    new Thread(task).start();
-    return task;
+  private Future<Void> startProducer(int number) {
+    return inBackground(() -> produce(number));
   }
 
   private Void produce(int number) throws JMSException {
@@ -126,10 +124,8 @@ final class FanOutKillTest {
 
   private static List<String> drain(MessageConsumer consumer) throws JMSException {
     List<String> texts = new ArrayList<>();
-    String text = ((TextMessage) consumer.receive(60_000)).getText();
-    while (!text.equals("end")) {
+    for (String text = nextText(consumer); !text.equals("end"); text = nextText(consumer)) {
       texts.add(text);
-      text = ((TextMessage) consumer.receive(60_000)).getText();
     }
     return texts;
   }

@@ -1,10 +1,13 @@
 package io.levee.activemq.fanout;
 
+import static io.levee.BrokerSetups.compositeQueue;
+import static io.levee.BrokerSetups.logPolicy;
+import static io.levee.BrokerSetups.logTopics;
+import static io.levee.BrokerSetups.setVirtual;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.FaultCase;
-import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -18,11 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.broker.BrokerPlugin;
-import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
-import org.apache.activemq.broker.region.virtual.VirtualDestination;
-import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -44,19 +43,12 @@ final class FanOutRefusalTest extends FaultCase {
     virtual.setName("VirtualTopic.>");
     virtual.setTransactedSend(kind.equals("transactedSend"));
     virtual.setConcurrentSend(kind.equals("concurrentSend"));
-    CompositeQueue composite = new CompositeQueue();
-    composite.setName(FORWARDING.getPhysicalName());
-    composite.setForwardTo(List.of(LOGGED, QUEUE));
-    VirtualDestinationInterceptor interceptor = new VirtualDestinationInterceptor();
-    interceptor.setVirtualDestinations(new VirtualDestination[] {virtual, composite});
-    broker.setDestinationInterceptors(new DestinationInterceptor[] {interceptor});
+    CompositeQueue composite = compositeQueue(FORWARDING.getPhysicalName(), List.of(LOGGED, QUEUE));
+    setVirtual(broker, virtual, composite);
     broker.setDestinations(new ActiveMQDestination[] {A, B, QUEUE});
-    TopicLogPolicy policy = new TopicLogPolicy();
-    policy.setTopic(LOGGED.getPhysicalName());
+    TopicLogPolicy policy = logPolicy(LOGGED.getPhysicalName());
     policy.setRetainBytes("20kb");
-    TopicLogPlugin plugin = new TopicLogPlugin();
-    plugin.setPolicies(List.of(policy));
-    broker.setPlugins(new BrokerPlugin[] {plugin});
+    logTopics(broker, policy);
     start();
   }
 

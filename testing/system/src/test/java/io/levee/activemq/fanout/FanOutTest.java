@@ -1,12 +1,17 @@
 package io.levee.activemq.fanout;
 
+import static io.levee.BrokerSetups.compositeQueue;
+import static io.levee.BrokerSetups.logPolicy;
+import static io.levee.BrokerSetups.logTopics;
+import static io.levee.Jms.nextText;
+import static io.levee.Tasks.until;
 import static io.levee.activemq.AdapterInternals.handle;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.Jms;
 import io.levee.activemq.PowerCutCase;
-import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
 import io.levee.activemq.schema.BrokerCollections;
 import jakarta.jms.DeliveryMode;
@@ -15,8 +20,6 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -81,9 +84,8 @@ final class FanOutTest extends PowerCutCase {
     virtualTopic.setName("VirtualTopic.>");
     composite.setName(COMPOSITE.getPhysicalName());
     composite.setForwardTo(QUEUES);
-    CompositeQueue concurrent = new CompositeQueue();
-    concurrent.setName(CONCURRENT.getPhysicalName());
-    concurrent.setForwardTo(List.of(CONCURRENT_TARGET));
+    CompositeQueue concurrent =
+        compositeQueue(CONCURRENT.getPhysicalName(), List.of(CONCURRENT_TARGET));
     concurrent.setConcurrentSend(true);
     interceptor.setVirtualDestinations(
         new VirtualDestination[] {virtualTopic, composite, concurrent});
@@ -106,10 +108,6 @@ final class FanOutTest extends PowerCutCase {
     return QUEUES.stream().collect(Collectors.toMap(ActiveMQQueue::getPhysicalName, q -> count));
   }
 
-  private long enqueued(ActiveMQQueue queue) throws Exception {
-    return broker.getDestination(queue).getDestinationStatistics().getEnqueues().getCount();
-  }
-
   @ParameterizedTest
   @CsvSource({"virtual, true, true", "composite, false, true", "list, true, false"})
   void copiesShareOneSync(String kind, boolean concurrentDispatch, boolean cache) throws Exception {
@@ -126,7 +124,7 @@ final class FanOutTest extends PowerCutCase {
     for (ActiveMQQueue queue : QUEUES) {
       MessageConsumer consumer = reader.createConsumer(queue);
       for (int i = 0; i < SENDS; i++) {
-        assertThat(((TextMessage) consumer.receive(60_000)).getText()).isEqualTo("m" + i);
+        assertThat(nextText(consumer)).isEqualTo("m" + i);
       }
     }
     assertThat(cutPower()).isEqualTo(inEachQueue(SENDS));
@@ -397,12 +395,9 @@ final class FanOutTest extends PowerCutCase {
     PolicyEntry small = policy(QUEUES.get(4));
     small.setMemoryLimit(10_000);
     small.setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy());
-    TopicLogPolicy tinyLog = new TopicLogPolicy(); // makes asynchronous sends transactions too
-    tinyLog.setTopic("elsewhere");
+    TopicLogPolicy tinyLog = logPolicy("elsewhere"); // makes asynchronous sends transactions too
     tinyLog.setRetainBytes("1kb");
-    TopicLogPlugin logs = new TopicLogPlugin();
-    logs.setPolicies(List.of(tinyLog));
-    install(logs);
+    logTopics(broker, tinyLog);
     startWithQueues(true);
     ActiveMQConnection connection = connect();
     connection.setUseAsyncSend(true);
@@ -440,12 +435,7 @@ final class FanOutTest extends PowerCutCase {
   }
 
   private List<String> receive(ActiveMQQueue queue, int count) throws Exception {
-    List<String> texts = new ArrayList<>();
-    MessageConsumer consumer = session().createConsumer(queue);
-    while (texts.size() < count) {
-      texts.add(((TextMessage) consumer.receive(60_000)).getText());
-    }
-    return texts;
+    return Jms.receive(session().createConsumer(queue), count);
   }
 
   private static void awaitBlockedSend(Queue queue) {

@@ -1,19 +1,20 @@
 package io.levee.activemq.fanout;
 
-import static io.levee.activemq.PowerCutCase.until;
+import static io.levee.BrokerSetups.compositeQueue;
+import static io.levee.Jms.delayed;
+import static io.levee.Tasks.inBackground;
+import static io.levee.Tasks.until;
 import static io.levee.activemq.limit.Quotas.oneMessageEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.StoreQuota;
-import jakarta.jms.Message;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.policy.SharedDeadLetterStrategy;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
@@ -34,9 +35,7 @@ final class QuotaFanOutTest extends FanOutCase {
   private static final ActiveMQQueue COMPOSITE = new ActiveMQQueue("composite");
 
   private void startAndFill(boolean concurrentSend) throws Exception {
-    CompositeQueue composite = new CompositeQueue();
-    composite.setName(COMPOSITE.getQueueName());
-    composite.setForwardTo(List.of(HEALTHY, FULL));
+    CompositeQueue composite = compositeQueue(COMPOSITE.getQueueName(), List.of(HEALTHY, FULL));
     composite.setConcurrentSend(concurrentSend);
     virtuals.add(composite);
     virtualTopic.setConcurrentSend(concurrentSend);
@@ -47,9 +46,7 @@ final class QuotaFanOutTest extends FanOutCase {
 
   private static void sendLater(Session session, ActiveMQDestination to, String text)
       throws Exception {
-    Message message = session.createTextMessage(text);
-    message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
-    session.createProducer(null).send(to, message);
+    session.createProducer(null).send(to, delayed(session, text, 1));
   }
 
   @Test
@@ -100,10 +97,7 @@ final class QuotaFanOutTest extends FanOutCase {
   @Test
   void copiesThatWaitInATopicDoNotHoldUpTheScheduler() throws Exception {
     ActiveMQTopic topic = new ActiveMQTopic("news");
-    CompositeQueue composite = new CompositeQueue();
-    composite.setName(COMPOSITE.getQueueName());
-    composite.setForwardTo(List.of(topic));
-    virtuals.add(composite);
+    virtuals.add(compositeQueue(COMPOSITE.getQueueName(), List.of(topic)));
     StoreQuota quota = oneMessageEach(null);
     quota.setTopic("news");
     adapter.setStoreQuotas(List.of(quota));

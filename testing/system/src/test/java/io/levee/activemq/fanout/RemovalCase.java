@@ -2,6 +2,7 @@ package io.levee.activemq.fanout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.Tasks.Action;
 import io.levee.activemq.AdapterInternals;
 import jakarta.jms.Message;
 import jakarta.jms.TextMessage;

@@ -1,7 +1,8 @@
 package io.levee.activemq.fanout;
 
-import static io.levee.activemq.PowerCutCase.until;
-import static io.levee.activemq.XaBrokerCase.xid;
+import static io.levee.Branches.xid;
+import static io.levee.Tasks.task;
+import static io.levee.Tasks.until;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -102,11 +103,7 @@ final class RemovalInTransactionTest extends RemovalCase {
     TransactedClient client = begin(Kind.XA_TWO_PHASE);
     client.send(VIRTUAL, 1, 10, 0);
     client.prepare();
-    FutureTask<Void> removal =
-        new FutureTask<>(() -> {
-          remove(OTHER);
-          return null;
-        });
+    FutureTask<Void> removal = task(() -> remove(OTHER));
     Thread remover = new Thread(removal);
     remover.start();
     while (!removal.isDone()

@@ -1,6 +1,8 @@
 package io.levee.activemq.fanout;
 
-import static io.levee.activemq.PowerCutCase.until;
+import static io.levee.Tasks.inBackground;
+import static io.levee.Tasks.until;
+import static io.levee.system.Setups.addPlugin;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -8,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
-import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.Destination;
@@ -53,13 +54,12 @@ final class RemovalOfFullQueueTest extends RemovalCase {
       throws Exception {
     policy(OTHER).setAdvisoryWhenFull(true);
     virtualTopic.setDropOnResourceLimit(true);
-    broker.setPlugins(
-        new BrokerPlugin[] {
-          new BrokerPluginSupport() {
-            @Override
-            public void isFull(ConnectionContext context, Destination full, Usage<?> usage) {
-              assertThatCode(() -> reach(Point.FULL, OTHER)).doesNotThrowAnyException();
-            }
+    addPlugin(
+        broker,
+        new BrokerPluginSupport() {
+          @Override
+          public void isFull(ConnectionContext context, Destination full, Usage<?> usage) {
+            assertThatCode(() -> reach(Point.FULL, OTHER)).doesNotThrowAnyException();
           }
         });
     broker.getSystemUsage().setSendFailIfNoSpaceAfterTimeout(timeoutThreadHasRun ? 10 : 0);

@@ -1,6 +1,8 @@
 package io.levee.activemq.fanout;
 
-import static io.levee.activemq.PowerCutCase.until;
+import static io.levee.Tasks.inBackground;
+import static io.levee.Tasks.task;
+import static io.levee.Tasks.until;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,13 +1,14 @@
 package io.levee.activemq.lifecycle;
 
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.Jms;
 import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
-import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.util.ArrayList;
@@ -27,18 +28,12 @@ final class Clients {
     factory.setCheckForDuplicates(false);
     factory.setWatchTopicAdvisories(false);
     factory.setSendAcksAsync(false);
-    Connection connection = factory.createConnection();
-    connection.start();
-    return connection;
+    return started(factory.createConnection());
   }
 
   static void send(String url, String queue, String... texts) throws JMSException {
     try (Connection connection = connect(url)) {
-      Session session = connection.createSession();
-      MessageProducer producer = session.createProducer(new ActiveMQQueue(queue));
-      for (String text : texts) {
-        producer.send(session.createTextMessage(text));
-      }
+      Jms.send(connection.createSession(), new ActiveMQQueue(queue), texts);
     }
   }
 

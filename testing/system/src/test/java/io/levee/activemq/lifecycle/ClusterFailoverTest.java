@@ -19,6 +19,7 @@ import io.levee.leveldb.StoreBackup;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.system.Setups;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
@@ -56,7 +57,7 @@ import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.XATransactionId;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,7 @@ final class ClusterFailoverTest {
   private static final Map<String, BrokerService> NEWEST_BROKERS = new ConcurrentHashMap<>();
 
   @TempDir private static Path root;
-  private static TestCluster cluster;
+  @AutoClose private static TestCluster cluster;
   private static String url;
 
   @BeforeAll
@@ -83,16 +84,11 @@ final class ClusterFailoverTest {
     cluster =
         BrokerSetups.cluster(root, "a", "b", "c")
             .each(node ->
-                node.with(broker -> BrokerSetups.addPlugin(broker, TRIPWIRE))
+                node.with(broker -> Setups.addPlugin(broker, TRIPWIRE))
                     .with(broker -> NEWEST_BROKERS.put(node.id(), broker))
                     .withLevee(levee -> levee.setAllowJmxAdmin(true)));
     url = cluster.url() + "?maxReconnectDelay=50";
     cluster.start().awaitLeader();
-  }
-
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
   }
 
   private static ObjectName mbean(TestBroker node, String service) throws Exception {

@@ -1,7 +1,7 @@
 package io.levee.activemq.lifecycle;
 
+import static io.levee.Branches.xid;
 import static io.levee.activemq.AdapterInternals.handle;
-import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.BrokerSetups;

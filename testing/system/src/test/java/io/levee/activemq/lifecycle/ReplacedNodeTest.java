@@ -10,7 +10,7 @@ import io.levee.system.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ReplacedNodeTest {
 
   @TempDir private Path root;
-  private TestCluster cluster;
+  @AutoClose private TestCluster cluster;
 
   /** Has served clients, so its broker's data directory knows the store. */
   private TestBroker node;
@@ -36,11 +36,6 @@ final class ReplacedNodeTest {
             .start();
     node = cluster.awaitLeader();
     Clients.send(cluster.failoverUrl(), "orders", "before");
-  }
-
-  @AfterEach
-  void stopCluster() {
-    cluster.close();
   }
 
   @ParameterizedTest(name = "data directory kept: {0}")

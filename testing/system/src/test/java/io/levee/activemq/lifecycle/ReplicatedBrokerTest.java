@@ -1,5 +1,7 @@
 package io.levee.activemq.lifecycle;
 
+import static io.levee.BrokerSetups.leveeIn;
+import static io.levee.Tasks.inBackground;
 import static io.levee.activemq.lifecycle.Clients.connect;
 import static io.levee.activemq.lifecycle.Clients.drain;
 import static io.levee.system.TestBroker.LIMIT;
@@ -41,7 +43,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import javax.management.InstanceAlreadyExistsException;
 import javax.management.MBeanServer;
@@ -55,7 +57,7 @@ import org.apache.activemq.broker.jmx.BrokerMBeanSupport;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.SharedFileLocker;
 import org.apache.activemq.store.memory.MemoryPersistenceAdapter;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,17 +78,12 @@ final class ReplicatedBrokerTest {
 
   @TempDir private Path root;
   private TestCluster cluster;
-  private TestBroker node;
+  @AutoClose private TestBroker node;
 
   @BeforeEach
   void configureNode() {
     cluster = BrokerSetups.cluster(root, "solo");
     node = cluster.node("solo");
-  }
-
-  @AfterEach
-  void stopNode() {
-    node.close();
   }
 
   private BrokerService broker(Setting setting) throws Exception {
@@ -101,8 +98,7 @@ final class ReplicatedBrokerTest {
 
   private BrokerService singleBroker(Setting setting) throws Exception {
     return broker((broker, replicated) -> {
-      LeveePersistenceAdapter single = new LeveePersistenceAdapter();
-      single.setDirectory(node.directory().toFile());
+      LeveePersistenceAdapter single = leveeIn(node.directory());
       broker.setPersistenceAdapter(single);
       setting.apply(broker, single);
     });
@@ -231,12 +227,7 @@ final class ReplicatedBrokerTest {
     node.withLevee(adapter -> adapter.setPeers(peers));
     BrokerService standby = broker((broker, adapter) -> adapter.setDatabaseLockedWaitDelay(10));
     LeveePersistenceAdapter adapter = adapter(standby);
-    FutureTask<Void> start =
-        new FutureTask<>(() -> {
-          standby.start();
-          return null;
-        });
-    new Thread(start).start();
+    Future<Void> start = inBackground(standby::start);
     await().atMost(LIMIT).until(() -> adapter.replicaStatus().isPresent());
     assertThatThrownBy(() -> connect(node.url())).hasRootCauseInstanceOf(ConnectException.class);
 

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
 import io.levee.activemq.Logged;
+import io.levee.system.Setups;
 import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -25,8 +26,8 @@ import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,7 +46,7 @@ final class ShortLeadershipTest {
   private static final Tripwire TRIPWIRE = new Tripwire();
 
   @TempDir private static Path root;
-  private static TestCluster cluster;
+  @AutoClose private static TestCluster cluster;
   private static String url;
   private static volatile BrokerService brokerOfB;
 
@@ -65,17 +66,12 @@ final class ShortLeadershipTest {
           brokerOfB = next.getBrokerService();
           return TRIPWIRE.installPlugin(next);
         };
-    cluster.node("b").with(broker -> BrokerSetups.addPlugin(broker, tripwire));
+    cluster.node("b").with(broker -> Setups.addPlugin(broker, tripwire));
     cluster.start();
     await()
         .atMost(LIMIT)
         .until(
             () -> cluster.nodes().stream().allMatch(node -> node.status().leaderId().isPresent()));
-  }
-
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
   }
 
   @BeforeEach

@@ -2,6 +2,7 @@ package io.levee.activemq.lifecycle;
 
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Tasks.Action;
 import io.levee.system.TestBroker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,10 +31,6 @@ final class Tripwire implements BrokerPlugin {
     BEFORE_SESSION_CLOSE,
     BROKER_START,
     PORTS_OPEN
-  }
-
-  interface Action {
-    void run() throws Exception;
   }
 
   private record Armed(Point point, Action action, CompletableFuture<Void> done) {}

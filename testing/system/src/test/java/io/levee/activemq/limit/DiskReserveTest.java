@@ -1,5 +1,7 @@
 package io.levee.activemq.limit;
 
+import static io.levee.Jms.delayed;
+import static io.levee.Tasks.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,14 +11,12 @@ import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.scheduler.JobScheduler;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.usage.SystemUsage;
@@ -62,15 +62,9 @@ final class DiskReserveTest extends FaultCase {
     return broker.getSystemUsage();
   }
 
-  private void sendBefore() throws Exception {
-    start();
-    send("stored");
-    stop();
-  }
-
   @Test
   void sendsAreRefusedAndMessagesCanStillBeTaken() throws Exception {
-    sendBefore();
+    storeAMessage();
     usage().setSendFailIfNoSpace(true);
     startOnAFullDisk();
     assertThatThrownBy(() -> send("refused"))
@@ -86,7 +80,7 @@ final class DiskReserveTest extends FaultCase {
 
   @Test
   void withoutALimitOfTheStoreItRefusesByItself() throws Exception {
-    sendBefore();
+    storeAMessage();
     usage().getStoreUsage().setLimit(0);
     startOnAFullDisk();
     assertThatThrownBy(() -> send("refused"))
@@ -137,7 +131,7 @@ final class DiskReserveTest extends FaultCase {
     Path other = disk.resolve("other");
     fill(other, 4 * part);
     await().until(() -> broker.getSystemUsage().getStoreUsage().isFull());
-    CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> sendUnchecked("waiting"));
+    Future<Void> sending = inBackground(() -> send("waiting"));
     await().until(() -> log.has("Persistent store is Full"));
     assertThat(sending).isNotDone();
     assertThat(drain()).containsExactly("before");
@@ -145,7 +139,7 @@ final class DiskReserveTest extends FaultCase {
 
     Files.delete(other);
     await().until(sending::isDone);
-    sending.join();
+    sending.get();
     assertThat(log.has("is above its disk reserve again. Producers resume")).isTrue();
     assertThat(drain()).containsExactly("waiting");
   }
@@ -156,9 +150,7 @@ final class DiskReserveTest extends FaultCase {
     start();
     broker.getJobSchedulerStore().getJobScheduler("JMS").stopDispatching();
     inSession(session -> {
-      TextMessage reminder = session.createTextMessage("reminder");
-      reminder.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
-      session.createProducer(null).send(QUEUE, reminder);
+      session.createProducer(null).send(QUEUE, delayed(session, "reminder", 1));
     });
     stop();
   }
@@ -182,7 +174,7 @@ final class DiskReserveTest extends FaultCase {
 
   @Test
   void aScheduledMessageLeavesAFullDiskAndWaitsForNoRoom() throws Exception {
-    sendBefore();
+    storeAMessage();
     schedule();
     broker.setSchedulerSupport(true);
     startOnAFullDisk();
@@ -197,14 +189,6 @@ final class DiskReserveTest extends FaultCase {
       for (long left = bytes; left > 0; left -= piece.length) {
         out.write(piece);
       }
-    }
-  }
-
-  private void sendUnchecked(String text) {
-    try {
-      send(text);
-    } catch (Exception e) {
-      throw new IllegalStateException(e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.jms.BytesMessage;
@@ -44,7 +45,7 @@ final class DurableAuditTest extends MemoryCase {
 
     producers.forEach(producer -> new Thread(producer, "producer").start());
 
-    await(() -> memoryPercent() >= 70); // the subscription pages from here on
+    until(() -> memoryPercent() >= 70); // the subscription pages from here on
     Set<Integer> received = new HashSet<>();
     while (received.size() < PRODUCERS * EACH) {
       int number = receive(consumer);

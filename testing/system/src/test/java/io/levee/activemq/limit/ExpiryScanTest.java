@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.jms.Message;
@@ -125,7 +126,7 @@ final class ExpiryScanTest extends MemoryCase {
       publish(queue, 0, 30);
     }
 
-    await(() -> memoryPercent() >= 70);
+    until(() -> memoryPercent() >= 70);
     ActiveMQQueue expiring = new ActiveMQQueue("expiring");
     int sent = 0;
     // On a slow machine a message expires on arrival, without the scan.
@@ -133,7 +134,7 @@ final class ExpiryScanTest extends MemoryCase {
       int expired = ++sent;
       send(expiring, sent, 100L * sent);
       sender.commit();
-      await(() -> region(DEAD_LETTERS).getPendingMessageCount() == expired);
+      until(() -> region(DEAD_LETTERS).getPendingMessageCount() == expired);
     }
 
     assertThat(memoryPercent()).isLessThan(85); // each scan can add one message beyond the mark

@@ -1,5 +1,7 @@
 package io.levee.activemq.limit;
 
+import static io.levee.Jms.nextMessage;
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.jms.BytesMessage;
@@ -53,9 +55,9 @@ final class MemoryBudgetTest extends MemoryCase {
     }
     for (ActiveMQQueue queue : queues) {
       consumers.add(stalled.createConsumer(queue));
-      await(() -> region(queue).getDestinationStatistics().getInflight().getCount() > 0);
+      until(() -> region(queue).getDestinationStatistics().getInflight().getCount() > 0);
     }
-    await(() -> memoryPercent() >= 100);
+    until(() -> memoryPercent() >= 100);
 
     for (int i = consumers.size() - 1; i >= 0; i--) { // those that hold least first
       expect(consumers.get(i), 0, 30);
@@ -75,7 +77,7 @@ final class MemoryBudgetTest extends MemoryCase {
     publish(backlog, 0, 30);
     MessageConsumer stalled =
         connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(backlog);
-    await(() -> memoryPercent() >= 100);
+    until(() -> memoryPercent() >= 100);
 
     acknowledgeBatch(
         connect("batches").createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE), 0, 8);
@@ -90,7 +92,7 @@ final class MemoryBudgetTest extends MemoryCase {
     publish(QUEUE, 0, 40);
     Session batches = connect("batches").createSession(Session.SESSION_TRANSACTED);
     MessageConsumer consumer = batches.createConsumer(QUEUE);
-    await(() -> memoryPercent() >= 100);
+    until(() -> memoryPercent() >= 100);
 
     expect(stalled.get(0), 0, 42);
 
@@ -108,7 +110,7 @@ final class MemoryBudgetTest extends MemoryCase {
     connect("hung")
         .createSession(Session.AUTO_ACKNOWLEDGE)
         .createConsumer(new ActiveMQQueue(QUEUE.getQueueName() + "?consumer.prefetchSize=4"));
-    await(() -> region(QUEUE).getDestinationStatistics().getInflight().getCount() == 4);
+    until(() -> region(QUEUE).getDestinationStatistics().getInflight().getCount() == 4);
 
     assertDelivers(QUEUE, 4, 60);
   }
@@ -131,7 +133,7 @@ final class MemoryBudgetTest extends MemoryCase {
       batches.commit();
     }
 
-    await(() -> region(QUEUE).getMessageStore().getMessageCount() == 0);
+    until(() -> region(QUEUE).getMessageStore().getMessageCount() == 0);
   }
 
   @Test
@@ -211,7 +213,7 @@ final class MemoryBudgetTest extends MemoryCase {
 
     assertThat(memoryPercent()).isLessThan(91);
     assertDelivers(QUEUE, 0, count);
-    await(() -> region(QUEUE).getMemoryUsage().getUsage() == 0);
+    until(() -> region(QUEUE).getMemoryUsage().getUsage() == 0);
   }
 
   @Test
@@ -236,7 +238,7 @@ final class MemoryBudgetTest extends MemoryCase {
     publish(backlog, 0, 30);
     MessageConsumer stalled =
         connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(backlog);
-    await(() -> memoryPercent() >= 100);
+    until(() -> memoryPercent() >= 100);
 
     assertThat(region(QUEUE).getMessage("ID:absent:1:1:1:1")).isNull();
 
@@ -339,7 +341,7 @@ final class MemoryBudgetTest extends MemoryCase {
     for (ActiveMQQueue queue : queues(2)) {
       publish(queue, 0, 42);
       consumers.add(stalled.createConsumer(queue));
-      await(() -> region(queue).getDestinationStatistics().getInflight().getCount() == 42);
+      until(() -> region(queue).getDestinationStatistics().getInflight().getCount() == 42);
     }
     return consumers;
   }
@@ -354,8 +356,7 @@ final class MemoryBudgetTest extends MemoryCase {
   private static void acknowledgeBatch(MessageConsumer consumer, int from, int to)
       throws JMSException {
     expect(consumer, from, to - 1);
-    BytesMessage last = (BytesMessage) consumer.receive(60_000);
-    assertThat(last).isNotNull();
+    BytesMessage last = (BytesMessage) nextMessage(consumer);
     assertThat(last.readInt()).isEqualTo(to - 1);
     last.acknowledge();
   }

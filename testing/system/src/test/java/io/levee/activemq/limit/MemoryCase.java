@@ -1,5 +1,7 @@
 package io.levee.activemq.limit;
 
+import static io.levee.Jms.nextMessage;
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.FaultCase;
@@ -11,10 +13,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.region.Queue;
@@ -24,8 +23,6 @@ import org.apache.activemq.command.ActiveMQBytesMessage;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.MessageId;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
 
 /**
  * Backlogs of several times the broker's memory. A send that finds the memory full fails, so every
@@ -41,7 +38,6 @@ abstract class MemoryCase extends FaultCase {
   static final ActiveMQQueue DEAD_LETTERS = new ActiveMQQueue("ActiveMQ.DLQ");
 
   final PolicyEntry policy = new PolicyEntry();
-  private final List<Connection> connections = new ArrayList<>();
   Session sender;
 
   MemoryCase() {
@@ -73,23 +69,11 @@ abstract class MemoryCase extends FaultCase {
     startBroker();
   }
 
-  @AfterEach
-  void disconnect() throws JMSException {
-    for (Connection connection : connections) {
-      connection.close();
-    }
-    connections.clear();
-  }
-
   Connection connect(String name) throws JMSException {
     ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(address());
     factory.setAlwaysSyncSend(true);
-    factory.setWatchTopicAdvisories(false);
-    Connection connection = factory.createConnection();
-    connections.add(connection);
-    connection.setClientID(name);
-    connection.start();
-    return connection;
+    factory.setClientID(name);
+    return open(factory);
   }
 
   static List<ActiveMQQueue> queues(int count) {
@@ -130,9 +114,7 @@ abstract class MemoryCase extends FaultCase {
   }
 
   static int receive(MessageConsumer consumer) throws JMSException {
-    BytesMessage message = (BytesMessage) consumer.receive(60_000);
-    assertThat(message).isNotNull();
-    return message.readInt();
+    return ((BytesMessage) nextMessage(consumer)).readInt();
   }
 
   static void expect(MessageConsumer consumer, int from, int to) throws JMSException {
@@ -158,18 +140,11 @@ abstract class MemoryCase extends FaultCase {
   /** A duplicate or a dead letter would still be stored. */
   void assertNothingIsLeft() throws Exception {
     for (var destination : broker.getBroker().getDestinationMap().values()) {
-      await(() -> destination.getMessageStore().getMessageCount() == 0);
+      until(() -> destination.getMessageStore().getMessageCount() == 0);
       assertThat(destination.getDestinationStatistics().getDuplicateFromStore().getCount())
           .isZero();
     }
-    await(() -> broker.getSystemUsage().getMemoryUsage().getUsage() == 0);
-  }
-
-  static void await(Callable<Boolean> condition) {
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .pollInterval(Duration.ofMillis(10))
-        .until(condition);
+    until(() -> broker.getSystemUsage().getMemoryUsage().getUsage() == 0);
   }
 
   int memoryPercent() {

@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.host.PrivateMembers;
@@ -59,7 +60,7 @@ final class MemoryCeilingTest extends MemoryCase {
     for (ActiveMQDestination destination : all) {
       work(destination);
     }
-    await(() -> memoryPercent() >= 110);
+    until(() -> memoryPercent() >= 110);
     acknowledge(all.size());
 
     assertNothingIsLeft();
@@ -104,7 +105,7 @@ final class MemoryCeilingTest extends MemoryCase {
       workers.createSession().createConsumer(queue, "missing = 1");
       broker.getDestination(queue).iterate();
     }
-    await(() -> memoryPercent() >= 100);
+    until(() -> memoryPercent() >= 100);
 
     work(consumed);
     acknowledge(2);
@@ -129,7 +130,7 @@ final class MemoryCeilingTest extends MemoryCase {
 
     work(consumed);
     acknowledge(2);
-    await(() -> memoryPercent() <= 110);
+    until(() -> memoryPercent() <= 110);
     region((ActiveMQQueue) purged).purge();
 
     assertThat(broker.getDestination(purged).getMessageStore().getMessageCount()).isZero();
@@ -160,7 +161,7 @@ final class MemoryCeilingTest extends MemoryCase {
       work(queue);
       broker.getDestination(queue).iterate();
     }
-    await(() -> memoryPercent() >= 110);
+    until(() -> memoryPercent() >= 110);
     return (ActiveMQQueue) purged;
   }
 
@@ -187,7 +188,7 @@ final class MemoryCeilingTest extends MemoryCase {
     ActiveMQDestination busy = backlog(false, "busy", 150, 150, 150);
     ActiveMQDestination waiting = backlog(false, "waiting", 150);
     work(busy);
-    await(() -> received.size() == 1);
+    until(() -> received.size() == 1);
     work(waiting);
     broker.getDestination(waiting).iterate();
 
@@ -201,7 +202,7 @@ final class MemoryCeilingTest extends MemoryCase {
     Session other = connect("other").createSession(Session.CLIENT_ACKNOWLEDGE);
     other.createDurableSubscriber(topic, "other").close();
     work(backlog(true, "events", 150));
-    await(() -> received.size() == 1);
+    until(() -> received.size() == 1);
 
     MessageConsumer consumer = other.createDurableSubscriber(topic, "other");
 
@@ -228,7 +229,7 @@ final class MemoryCeilingTest extends MemoryCase {
 
     region(QUEUE).doBrowse(new InsertionCountList<>(), 400);
 
-    await(() -> region(DEAD_LETTERS).getMessageStore().getMessageCount() == 1);
+    until(() -> region(DEAD_LETTERS).getMessageStore().getMessageCount() == 1);
   }
 
   @Test
@@ -268,7 +269,7 @@ final class MemoryCeilingTest extends MemoryCase {
     if (cached) { // a connection keeps the last message that it has sent to a topic
       inSession(session -> session.createProducer(destination).send(message(session, 0)));
     }
-    await(() -> received.size() == 1);
+    until(() -> received.size() == 1);
     var subscription =
         (PrefetchSubscription) broker.getDestination(destination).getConsumers().getFirst();
     var copy = new WeakReference<>(PrivateMembers.dispatched(subscription).getFirst().getMessage());
@@ -276,7 +277,7 @@ final class MemoryCeilingTest extends MemoryCase {
     acknowledge(1);
 
     assertNothingIsLeft();
-    await(() -> {
+    until(() -> {
       System.gc();
       return copy.refersTo(null);
     });
@@ -306,7 +307,7 @@ final class MemoryCeilingTest extends MemoryCase {
         session.createDurableSubscriber(topic, name);
       }
       for (var each : ((Topic) broker.getDestination(topic)).getDurableTopicSubs().values()) {
-        await(() -> !each.isActive()); // the close is asynchronous, and a send would load a page
+        until(() -> !each.isActive()); // the close is asynchronous, and a send would load a page
         each.getPending().setUseCache(false); // the policy does not reach it
         each.getPending().gc();
       }
@@ -317,7 +318,7 @@ final class MemoryCeilingTest extends MemoryCase {
         message.writeBytes(body(size));
         producer.send(message);
         sender.commit();
-        await(() -> memoryPercent() == 0);
+        until(() -> memoryPercent() == 0);
       }
     }
     return destination;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.BrokerSetups;
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.Logged;
 import io.levee.activemq.TransactedClient;
@@ -14,6 +13,7 @@ import io.levee.activemq.TransactedClient.Kind;
 import io.levee.store.Destination;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreException.Code;
+import io.levee.system.Setups;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -88,7 +88,7 @@ final class RefusalTest extends FaultCase {
 
   @Test
   void aSendThatRunsOutOfHeapIsLogged() throws Exception {
-    BrokerSetups.addPlugin(
+    Setups.addPlugin(
         broker,
         new BrokerPluginSupport() {
           @Override

@@ -1,6 +1,11 @@
 package io.levee.activemq.limit;
 
-import static io.levee.activemq.PowerCutCase.until;
+import static io.levee.BrokerSetups.logPolicy;
+import static io.levee.BrokerSetups.logTopics;
+import static io.levee.Jms.delayed;
+import static io.levee.Tasks.inBackground;
+import static io.levee.Tasks.task;
+import static io.levee.Tasks.until;
 import static io.levee.activemq.limit.Quotas.oneMessageEach;
 import static io.levee.activemq.limit.Quotas.shared;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -12,19 +17,15 @@ import io.levee.Checkout;
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.StoreQuota;
-import io.levee.activemq.TopicLogPlugin;
-import io.levee.activemq.TopicLogPolicy;
 import io.levee.activemq.TransactedClient;
 import io.levee.store.FlowControlReason;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
-import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,8 +39,6 @@ import javax.management.ObjectName;
 import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
 import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.ScheduledMessage;
-import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
@@ -49,7 +48,6 @@ import org.apache.activemq.broker.scheduler.memory.InMemoryJobSchedulerStore;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,7 +65,6 @@ final class StoreQuotaTest extends FaultCase {
   private static final ActiveMQQueue DLQ = new ActiveMQQueue("ActiveMQ.DLQ");
 
   private final PolicyEntry policy = new PolicyEntry();
-  private final List<Connection> connections = new ArrayList<>();
   private final List<JMSException> errors = new CopyOnWriteArrayList<>();
 
   private void startWith(StoreQuota... quotas) throws Exception {
@@ -88,13 +85,6 @@ final class StoreQuotaTest extends FaultCase {
     return connection.createSession(mode);
   }
 
-  @AfterEach
-  void disconnect() throws JMSException {
-    for (Connection connection : connections) {
-      connection.close();
-    }
-  }
-
   private void sendTo(ActiveMQDestination to, String text) throws Exception {
     inSession(session -> session.createProducer(to).send(session.createTextMessage(text)));
   }
@@ -106,11 +96,7 @@ final class StoreQuotaTest extends FaultCase {
   }
 
   private Future<Void> blockedSend(ActiveMQDestination to, String text) throws Exception {
-    FutureTask<Void> send =
-        new FutureTask<>(() -> {
-          sendTo(to, text);
-          return null;
-        });
+    FutureTask<Void> send = task(() -> sendTo(to, text));
     Destination destination = broker.getDestination(to);
     long before = blockedSends(destination);
     new Thread(send).start();
@@ -124,10 +110,6 @@ final class StoreQuotaTest extends FaultCase {
 
   private long storedBytes(ActiveMQDestination name) throws Exception {
     return broker.getDestination(name).getMessageStore().getMessageSize();
-  }
-
-  private int stored(ActiveMQDestination name) throws Exception {
-    return broker.getDestination(name).getMessageStore().getMessageCount();
   }
 
   private void awaitNoUse() {
@@ -243,11 +225,7 @@ final class StoreQuotaTest extends FaultCase {
 
   @Test
   void durableSubscriptionFillsTheQuotaOfItsTopicWithOrWithoutALog() throws Exception {
-    TopicLogPolicy logged = new TopicLogPolicy();
-    logged.setTopic("news.logged");
-    TopicLogPlugin plugin = new TopicLogPlugin();
-    plugin.setPolicies(List.of(logged));
-    broker.setPlugins(new BrokerPlugin[] {plugin});
+    logTopics(broker, logPolicy("news.logged"));
     StoreQuota quota = oneMessageEach(null);
     quota.setTopic("news.>");
     startWith(quota);
@@ -339,12 +317,9 @@ final class StoreQuotaTest extends FaultCase {
     broker.getSystemUsage().setSendFailIfNoSpaceAfterTimeout(Integer.MAX_VALUE);
     sendTo(EU, "first");
     Session session = session("", Session.AUTO_ACKNOWLEDGE);
-    FutureTask<Void> send =
-        new FutureTask<>(() -> {
-          session.createProducer(null).send(US, session.createTextMessage("second"));
-          return null;
-        });
-    new Thread(send).start();
+    Future<Void> send =
+        inBackground(
+            () -> session.createProducer(null).send(US, session.createTextMessage("second")));
     until(() -> sweepsThatKeptUs() > 1 && isAnyThreadWaitingForSpace());
 
     // The store's limit extends the time between the quota's end and the send's next check.
@@ -407,9 +382,7 @@ final class StoreQuotaTest extends FaultCase {
 
     long delay = 1;
     for (ActiveMQQueue queue : List.of(EU, FREE)) {
-      Message message = session.createTextMessage("job");
-      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, delay++);
-      session.createProducer(queue).send(message);
+      session.createProducer(queue).send(delayed(session, "job", delay++));
     }
 
     assertThat(session.createConsumer(FREE).receive()).isNotNull();

@@ -1,6 +1,6 @@
 package io.levee.activemq.limit;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.levee.Jms.nextMessage;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -98,8 +98,7 @@ final class StoreUsagePressureTest {
   private void drain(Queue queue, int messages) throws JMSException {
     try (MessageConsumer consumer = session.createConsumer(queue)) {
       for (int i = 0; i < messages; i++) {
-        Message message = consumer.receive(60_000);
-        assertThat(message).isNotNull();
+        Message message = nextMessage(consumer);
         message.acknowledge();
       }
     }

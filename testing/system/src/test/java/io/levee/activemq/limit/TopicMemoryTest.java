@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.jms.BytesMessage;
@@ -134,7 +135,7 @@ final class TopicMemoryTest extends MemoryCase {
         21);
 
     var region = broker.getDestination(topic);
-    await(() -> region.getMessageStore().getMessageCount() == 0);
+    until(() -> region.getMessageStore().getMessageCount() == 0);
     assertThat(region.getConsumers().get(0).getPendingQueueSize()).isZero();
   }
 

@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import static io.levee.Tasks.inBackground;
 import static io.levee.store.FlowControlReason.DISK_RESERVE;
 import static io.levee.store.FlowControlReason.MEMORY_LIMIT;
 import static io.levee.store.FlowControlReason.SCHEDULER_LIMIT;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
@@ -87,16 +87,6 @@ final class UsageWatchTest extends FaultCase {
     await().until(adapter::flowControlReasons, Optional.of(Set.of(reasons))::equals);
   }
 
-  private Future<Void> sendInBackground(String... texts) {
-    FutureTask<Void> sending =
-        new FutureTask<>(() -> {
-          send(texts);
-          return null;
-        });
-    new Thread(sending).start();
-    return sending;
-  }
-
   private BaseDestination queue() throws Exception {
     return DestinationSettings.base(broker.getDestination(QUEUE)).orElseThrow();
   }
@@ -111,8 +101,8 @@ final class UsageWatchTest extends FaultCase {
     assertThat(limits()).allMatch(limit -> limit <= 32);
 
     Future<Void> sending =
-        sendInBackground(
-            Stream.generate(() -> "x".repeat(1 << 19)).limit(70).toArray(String[]::new));
+        inBackground(() ->
+            send(Stream.generate(() -> "x".repeat(1 << 19)).limit(70).toArray(String[]::new)));
     awaitReasons(DISK_RESERVE);
     assertThat(sending).isNotDone();
 
@@ -211,7 +201,7 @@ final class UsageWatchTest extends FaultCase {
     send("x".repeat(100_000));
 
     broker.getAdminView().setStoreLimit(1);
-    Future<Void> sending = sendInBackground("waiting");
+    Future<Void> sending = inBackground(() -> send("waiting"));
     awaitReasons(STORE_LIMIT);
     assertThat(sending).isNotDone();
 

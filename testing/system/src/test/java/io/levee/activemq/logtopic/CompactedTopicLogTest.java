@@ -1,5 +1,8 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.BrokerSetups.logPolicy;
+import static io.levee.Jms.nextMessage;
+import static io.levee.Jms.receive;
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -27,10 +30,10 @@ final class CompactedTopicLogTest extends ReplayCase {
 
   @Override
   public void configure(BrokerService toBeStarted) {
-    TopicLogPolicy byProperty = policy("prices.>");
+    TopicLogPolicy byProperty = logPolicy("prices.>");
     byProperty.setCompactBy("sku");
     byProperty.setTombstoneMillis(0);
-    TopicLogPolicy byHeader = policy(ORDERS);
+    TopicLogPolicy byHeader = logPolicy(ORDERS);
     byHeader.setCompactBy("JMSCorrelationID");
     byHeader.setCompactLagMillis(86_400_000);
     plugin.setPolicies(List.of(byProperty, byHeader));
@@ -60,8 +63,7 @@ final class CompactedTopicLogTest extends ReplayCase {
       String end = "end " + System.nanoTime();
       sell("end", end);
       while (!texts.contains(end)) {
-        Message next = consumer.receive(60_000);
-        assertThat(next).as("the message behind %s", texts).isNotNull();
+        Message next = nextMessage(consumer);
         texts.add(next instanceof TextMessage message ? message.getText() : "nothing more");
       }
     }

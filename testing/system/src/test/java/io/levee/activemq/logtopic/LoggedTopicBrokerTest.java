@@ -1,5 +1,7 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.BrokerSetups.compositeQueue;
+import static io.levee.Jms.receive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.ReplayCase;
@@ -155,10 +157,7 @@ final class LoggedTopicBrokerTest extends ReplayCase {
   }
 
   private static CompositeQueue forward(String queue) {
-    CompositeQueue forwarding = new CompositeQueue();
-    forwarding.setName(queue);
-    forwarding.setForwardTo(BOTH.stream().map(ActiveMQTopic::new).toList());
-    return forwarding;
+    return compositeQueue(queue, BOTH.stream().map(ActiveMQTopic::new).toList());
   }
 
   @Test

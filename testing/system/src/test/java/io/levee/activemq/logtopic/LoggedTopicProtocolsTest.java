@@ -1,18 +1,17 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.Jms.receive;
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.Stomp;
 import io.levee.activemq.ReplayCase;
 import io.levee.store.topic.TopicInfo;
-import io.levee.system.LoginBrokerService;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.qpid.jms.policy.JmsDefaultMessageIDPolicy;
 import org.fusesource.mqtt.client.BlockingConnection;
@@ -46,12 +44,9 @@ final class LoggedTopicProtocolsTest extends ReplayCase {
     }
   }
 
-  private int port(String protocol) throws Exception {
-    return broker.getConnectorByName(protocol).getConnectUri().getPort();
-  }
-
   private Connection amqp(String idOfEveryMessage) throws Exception {
-    JmsConnectionFactory factory = new JmsConnectionFactory("amqp://127.0.0.1:" + port("amqp"));
+    JmsConnectionFactory factory =
+        new JmsConnectionFactory("amqp://127.0.0.1:" + server.port("amqp"));
     JmsDefaultMessageIDPolicy ids = new JmsDefaultMessageIDPolicy();
     ids.setMessageIDBuilder((producer, sequence) -> idOfEveryMessage);
     factory.setMessageIDPolicy(ids);
@@ -100,7 +95,7 @@ final class LoggedTopicProtocolsTest extends ReplayCase {
 
   private BlockingConnection mqtt(String clientId, boolean cleanSession) throws Exception {
     MQTT settings = new MQTT();
-    settings.setHost("127.0.0.1", port("mqtt"));
+    settings.setHost("127.0.0.1", server.port("mqtt"));
     settings.setClientId(clientId);
     settings.setCleanSession(cleanSession);
     settings.setReconnectAttemptsMax(0);
@@ -171,10 +166,7 @@ final class LoggedTopicProtocolsTest extends ReplayCase {
 
   @Test
   void stompTransactionsDeliverOnlyWhatIsCommitted() throws Exception {
-    StompConnection client = new StompConnection();
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port("stomp"))) {
-      client.open(socket);
-      client.connect(LoginBrokerService.USER, LoginBrokerService.PASSWORD);
+    try (Stomp client = new Stomp(server.port("stomp"))) {
       for (String topic : BOTH) {
         client.subscribe("/topic/" + topic);
         client.begin("a");

@@ -1,5 +1,10 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.Branches.prepareBranch;
+import static io.levee.Branches.xid;
+import static io.levee.BrokerSetups.logPolicy;
+import static io.levee.BrokerSetups.policyOf;
+import static io.levee.Jms.receive;
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,7 +28,6 @@ import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.usage.MemoryUsage;
 import org.junit.jupiter.api.Test;
@@ -35,18 +39,15 @@ final class LoggedTopicRefusalTest extends ReplayCase {
 
   @Override
   public void configure(BrokerService toBeStarted) {
-    TopicLogPolicy small = policy(TOPIC);
+    TopicLogPolicy small = logPolicy(TOPIC);
     small.setRetainBytes("64kb");
     plugin.setPolicies(List.of(small));
-    PolicyEntry validating = new PolicyEntry();
+    PolicyEntry validating = policyOf(toBeStarted, new ActiveMQTopic(TOPIC));
     validating.setMessageInterceptorStrategy((producer, message) -> {
       if (message.getType() != null) {
         throw new MessageFormatRuntimeException("unknown type");
       }
     });
-    PolicyMap policies = new PolicyMap();
-    policies.put(new ActiveMQTopic(TOPIC), validating);
-    toBeStarted.setDestinationPolicy(policies);
   }
 
   private static void sendAroundARefusal(Session sender) throws JMSException {
@@ -77,10 +78,7 @@ final class LoggedTopicRefusalTest extends ReplayCase {
         new ActiveMQXAConnectionFactory(uri() + "?jms.alwaysSyncSend=true").createXAConnection()) {
       XASession sender = client.createXASession();
       XAResource resource = sender.getXAResource();
-      resource.start(xid(1), XAResource.TMNOFLAGS);
-      sendAroundARefusal(sender);
-      resource.end(xid(1), XAResource.TMSUCCESS);
-      resource.prepare(xid(1));
+      prepareBranch(resource, xid(1), () -> sendAroundARefusal(sender));
       resource.commit(xid(1), false);
     }
     assertThat(receiveAll(replay(FROM_BEGINNING))).containsExactly("before", "after");

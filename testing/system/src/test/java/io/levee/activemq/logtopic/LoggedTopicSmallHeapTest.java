@@ -1,5 +1,8 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.Jms.nextMessage;
+import static io.levee.Jms.started;
+import static io.levee.Tasks.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,7 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +52,7 @@ final class LoggedTopicSmallHeapTest {
   }
 
   private Session session(int mode) throws JMSException {
-    return ReplayCase.started(uri).createSession(mode == Session.SESSION_TRANSACTED, mode);
+    return started(uri).createSession(mode == Session.SESSION_TRANSACTED, mode);
   }
 
   private static byte[] body(int number, int size) {
@@ -75,8 +78,7 @@ final class LoggedTopicSmallHeapTest {
   private void assertLogHolds(int count, int size) throws JMSException {
     MessageConsumer consumer = replay();
     for (int number = 0; number < count; number++) {
-      BytesMessage message = (BytesMessage) consumer.receive(60_000);
-      assertThat(message).as("message %d", number).isNotNull();
+      BytesMessage message = (BytesMessage) nextMessage(consumer);
       byte[] body = new byte[(int) message.getBodyLength()];
       message.readBytes(body);
       assertThat(Arrays.mismatch(body, body(number, size))).as("message %d", number).isEqualTo(-1);
@@ -110,12 +112,7 @@ final class LoggedTopicSmallHeapTest {
     Session sender = session(Session.SESSION_TRANSACTED);
     send(sender, 1_200, BODY_BYTES);
     MessageConsumer witness = replay();
-    FutureTask<Void> commit =
-        new FutureTask<>(() -> {
-          sender.commit();
-          return null;
-        });
-    new Thread(commit).start();
+    Future<Void> commit = inBackground(sender::commit);
     assertThat(witness.receive(60_000)).as("first message of the commit").isNotNull();
     kill(); // usually while the rest is being published
     await().atMost(Duration.ofMinutes(1)).until(commit::isDone);

@@ -1,8 +1,10 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.BrokerSetups;
+import io.levee.Jms;
 import io.levee.activemq.ReplayCase;
 import io.levee.system.TestBroker;
 import io.levee.testkit.Seeds;
@@ -40,7 +42,7 @@ final class ReplayKillTest {
   @BeforeEach
   void start() throws Exception {
     broker = BrokerSetups.killable(directory).start();
-    connection = ReplayCase.started("failover:(" + broker.url() + ")");
+    connection = started("failover:(" + broker.url() + ")");
   }
 
   @AfterEach
@@ -73,7 +75,7 @@ final class ReplayKillTest {
   /** The next message; none when the client says that it will come again. */
   private static List<String> receive(Session session, MessageConsumer consumer)
       throws JMSException {
-    List<String> received = ReplayCase.receive(consumer, 1);
+    List<String> received = Jms.receive(consumer, 1);
     try {
       if (session.getTransacted()) {
         session.commit();
@@ -113,7 +115,7 @@ final class ReplayKillTest {
       MessageConsumer consumer = replay(session, "end");
       publish(3);
       kill();
-      assertThat(ReplayCase.receive(consumer, 3)).containsExactly(ReplayCase.numbered(1, 3));
+      assertThat(Jms.receive(consumer, 3)).containsExactly(ReplayCase.numbered(1, 3));
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.Jms.receive;
+import static io.levee.Jms.started;
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -1,5 +1,6 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.Jms.receive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,5 +1,10 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.Branches.prepareBranch;
+import static io.levee.Branches.xid;
+import static io.levee.BrokerSetups.logPolicy;
+import static io.levee.BrokerSetups.setVirtual;
+import static io.levee.Jms.receive;
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,10 +26,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.CompositeTopic;
-import org.apache.activemq.broker.region.virtual.VirtualDestination;
-import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +38,7 @@ final class StagedAppendsTest extends ReplayCase {
   private static final int COUNT = 12;
   private static final String PADDING = " ".repeat(1 << 20);
 
-  private final TopicLogPolicy retention = policy("news.>");
+  private final TopicLogPolicy retention = logPolicy("news.>");
 
   @Override
   public void configure(BrokerService toBeStarted) {
@@ -45,9 +47,7 @@ final class StagedAppendsTest extends ReplayCase {
     CompositeTopic twice = new CompositeTopic();
     twice.setName("twice");
     twice.setForwardTo(List.of(new ActiveMQTopic(TOPIC), new ActiveMQTopic(TOPIC)));
-    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
-    virtual.setVirtualDestinations(new VirtualDestination[] {twice});
-    toBeStarted.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
+    setVirtual(toBeStarted, twice);
   }
 
   private static void sendLarge(Session sender, String topic) throws JMSException {
@@ -160,10 +160,7 @@ final class StagedAppendsTest extends ReplayCase {
   private void prepare(Xid xid) throws Exception {
     try (XAConnection client = connectXa()) {
       XASession sender = client.createXASession();
-      sender.getXAResource().start(xid, XAResource.TMNOFLAGS);
-      sendLarge(sender, TOPIC);
-      sender.getXAResource().end(xid, XAResource.TMSUCCESS);
-      sender.getXAResource().prepare(xid);
+      prepareBranch(sender.getXAResource(), xid, () -> sendLarge(sender, TOPIC));
     }
   }
 

@@ -1,5 +1,12 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.Branches.prepareBranch;
+import static io.levee.Branches.xid;
+import static io.levee.BrokerSetups.compositeQueue;
+import static io.levee.BrokerSetups.logPolicy;
+import static io.levee.BrokerSetups.setVirtual;
+import static io.levee.Jms.receive;
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,10 +31,7 @@ import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
-import org.apache.activemq.broker.region.virtual.VirtualDestination;
-import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.usage.MemoryUsage;
@@ -38,30 +42,22 @@ final class TopicLogTest extends ReplayCase {
 
   @Override
   public void configure(BrokerService toBeStarted) {
-    TopicLogPolicy brief = policy("news.short");
+    TopicLogPolicy brief = logPolicy("news.short");
     brief.setRetainMessages(2);
     brief.setRetainBytes("64kb");
-    plugin.setPolicies(List.of(policy("news.>"), brief));
-    CompositeQueue forwarding = new CompositeQueue();
-    forwarding.setName("inbox");
-    forwarding.setForwardTo(List.of(new ActiveMQTopic(TOPIC)));
-    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
-    virtual.setVirtualDestinations(new VirtualDestination[] {forwarding});
-    toBeStarted.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
+    plugin.setPolicies(List.of(logPolicy("news.>"), brief));
+    CompositeQueue forwarding = compositeQueue("inbox", List.of(new ActiveMQTopic(TOPIC)));
+    setVirtual(toBeStarted, forwarding);
   }
 
   private XAConnection connectXa() throws Exception {
-    XAConnection made = new ActiveMQXAConnectionFactory(uri()).createXAConnection();
-    made.start();
-    return made;
+    return started(new ActiveMQXAConnectionFactory(uri()).createXAConnection());
   }
 
   private static void prepare(XASession branch, int number, String text) throws Exception {
     XAResource resource = branch.getXAResource();
-    resource.start(xid(number), XAResource.TMNOFLAGS);
-    send(branch, TOPIC, text);
-    resource.end(xid(number), XAResource.TMSUCCESS);
-    assertThat(resource.prepare(xid(number))).isEqualTo(XAResource.XA_OK);
+    assertThat(prepareBranch(resource, xid(number), () -> send(branch, TOPIC, text)))
+        .isEqualTo(XAResource.XA_OK);
   }
 
   @Test

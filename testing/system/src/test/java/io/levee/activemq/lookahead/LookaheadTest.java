@@ -1,5 +1,10 @@
 package io.levee.activemq.lookahead;
 
+import static io.levee.Branches.prepareBranch;
+import static io.levee.Branches.xid;
+import static io.levee.Jms.started;
+import static io.levee.Tasks.inBackground;
+import static io.levee.Tasks.task;
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,22 +35,22 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.filter.FunctionCallExpression;
 import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.function.FilterFunction;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,7 +73,7 @@ final class LookaheadTest {
   }
 
   @TempDir Path directory;
-  private TestBroker broker;
+  @AutoClose private TestBroker broker;
   private int bodyBytes = 100;
 
   private void start(Consumer<PolicyEntry> more) throws Exception {
@@ -86,11 +91,6 @@ final class LookaheadTest {
 
   private void start() throws Exception {
     start(_ -> {});
-  }
-
-  @AfterEach
-  void stop() {
-    broker.close();
   }
 
   /** The backlog is in the cache, in the store, in a full cache, or in a page that fills memory. */
@@ -190,11 +190,7 @@ final class LookaheadTest {
     producer.send(message(session, "wanted", 1000)); // the first dispatch stores a delivery mark
     expect(consumer, 1000, 1001);
     queue().iterate();
-    FutureTask<Void> send =
-        new FutureTask<>(() -> {
-          producer.send(message(session, "wanted", 1001));
-          return null;
-        });
+    FutureTask<Void> send = task(() -> producer.send(message(session, "wanted", 1001)));
 
     CompletableFuture<Void> writer = stopWriter();
     try {
@@ -305,13 +301,13 @@ final class LookaheadTest {
     start();
     send("other", 0, BACKLOG);
     send("wanted", 1000, 1001);
-    XATransactionId xid = xid();
+    Xid xid = xid(1);
     try (XAConnection connection = connectXa()) {
       XASession session = connection.createXASession();
-      session.getXAResource().start(xid, XAResource.TMNOFLAGS);
-      expect(session.createConsumer(QUEUE, WANTED), 1000, 1001);
-      session.getXAResource().end(xid, XAResource.TMSUCCESS);
-      session.getXAResource().prepare(xid);
+      prepareBranch(
+          session.getXAResource(),
+          xid,
+          () -> expect(session.createConsumer(QUEUE, WANTED), 1000, 1001));
     }
     MessageConsumer next = consumer(10, WANTED);
     queue().iterate();
@@ -335,12 +331,7 @@ final class LookaheadTest {
       send("other", 0, 5 * BACKLOG);
       queue().iterate();
       queue().iterate();
-      FutureTask<Void> purge =
-          new FutureTask<>(() -> {
-            queue().purge();
-            return null;
-          });
-      new Thread(purge).start();
+      Future<Void> purge = inBackground(() -> queue().purge());
       while (!purge.isDone()) {
         producer.send(message(session, "wanted", 1000));
       }
@@ -678,13 +669,13 @@ final class LookaheadTest {
     start();
     send("other", 0, BACKLOG);
     send("wanted", 1000, 1010);
-    XATransactionId xid = xid();
+    Xid xid = xid(1);
     try (XAConnection connection = connectXa()) {
       XASession session = connection.createXASession();
-      session.getXAResource().start(xid, XAResource.TMNOFLAGS);
-      expect(session.createConsumer(QUEUE, WANTED), 1000, 1005);
-      session.getXAResource().end(xid, XAResource.TMSUCCESS);
-      session.getXAResource().prepare(xid);
+      prepareBranch(
+          session.getXAResource(),
+          xid,
+          () -> expect(session.createConsumer(QUEUE, WANTED), 1000, 1005));
     }
     broker.stop();
     broker.start();
@@ -699,17 +690,8 @@ final class LookaheadTest {
     assertOnlyLeft(0, BACKLOG);
   }
 
-  private static XATransactionId xid() {
-    XATransactionId xid = new XATransactionId();
-    xid.setGlobalTransactionId(new byte[] {1});
-    xid.setBranchQualifier(new byte[] {1});
-    return xid;
-  }
-
   private XAConnection connectXa() throws JMSException {
-    XAConnection connection = new ActiveMQXAConnectionFactory(broker.url()).createXAConnection();
-    connection.start();
-    return connection;
+    return started(new ActiveMQXAConnectionFactory(broker.url()).createXAConnection());
   }
 
   private Queue queue() throws Exception {

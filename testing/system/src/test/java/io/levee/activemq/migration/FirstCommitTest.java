@@ -1,10 +1,13 @@
 package io.levee.activemq.migration;
 
+import static io.levee.Branches.prepareBranch;
+import static io.levee.Jms.startedAs;
+import static io.levee.system.Setups.defaultPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.XaBrokerCase;
+import io.levee.Branches;
 import io.levee.testkit.process.Launcher;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -17,13 +20,9 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
-import javax.transaction.xa.XAResource;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,13 +49,6 @@ final class FirstCommitTest extends MigrationCase {
     start();
   }
 
-  private Connection connect() throws Exception {
-    Connection connection = new ActiveMQConnectionFactory(address()).createConnection();
-    connection.setClientID("client");
-    connection.start();
-    return connection;
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"send", "acknowledge", "commit", "prepare", "subscribe"})
   void commitRetiresTheSourceBeforeItsReply(String kind) throws Exception {
@@ -76,7 +68,7 @@ final class FirstCommitTest extends MigrationCase {
   }
 
   private void commit(String kind) throws Exception {
-    try (Connection connection = connect();
+    try (Connection connection = startedAs("client", address());
         XAConnection xa = new ActiveMQXAConnectionFactory(address()).createXAConnection()) {
       Session session = connection.createSession(kind.equals("commit"), Session.AUTO_ACKNOWLEDGE);
       switch (kind) {
@@ -89,10 +81,7 @@ final class FirstCommitTest extends MigrationCase {
         case "subscribe" -> session.createDurableSubscriber(session.createTopic("news"), "reader");
         default -> {
           XASession branch = xa.createXASession();
-          branch.getXAResource().start(XaBrokerCase.xid(1), XAResource.TMNOFLAGS);
-          send(branch, "new");
-          branch.getXAResource().end(XaBrokerCase.xid(1), XAResource.TMSUCCESS);
-          branch.getXAResource().prepare(XaBrokerCase.xid(1));
+          prepareBranch(branch.getXAResource(), Branches.xid(1), () -> send(branch, "new"));
         }
       }
     }
@@ -108,16 +97,13 @@ final class FirstCommitTest extends MigrationCase {
             .createProducer(brief)
             .send(session.createMessage(), DeliveryMode.PERSISTENT, 4, 1_000));
     stopOld();
-    PolicyMap policies = new PolicyMap();
-    policies.setDefaultEntry(new PolicyEntry());
-    policies.getDefaultEntry().setExpireMessagesPeriod(100);
-    broker.setDestinationPolicy(policies);
+    defaultPolicy(broker).setExpireMessagesPeriod(100);
     migrate();
     await()
         .until(
             () -> broker.getDestination(brief).getDestinationStatistics().getExpired().getCount(),
             count -> count == 1);
-    try (Connection connection = connect()) {
+    try (Connection connection = startedAs("client", address())) {
       Session plain = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       Enumeration<?> browsed = plain.createBrowser(QUEUE).getEnumeration();
       assertThat(Collections.list(browsed)).hasSize(1);

@@ -1,15 +1,20 @@
 package io.levee.activemq.migration;
 
+import static io.levee.BrokerSetups.policyOf;
+import static io.levee.Jms.delayed;
+import static io.levee.Jms.receive;
+import static io.levee.Jms.startedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.levee.activemq.XaBrokerCase;
+import io.levee.Branches;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
 import io.levee.testkit.process.Ports;
+import io.levee.testkit.process.database.PostgresServer;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
@@ -28,12 +33,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAResource;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.CommandTypes;
@@ -61,7 +62,11 @@ final class JdbcCopyTest extends MigrationCase {
   private static final ActiveMQTopic ALERTS = new ActiveMQTopic("urgent.alerts");
   private static final ActiveMQQueue URGENT = new ActiveMQQueue("urgent.orders");
 
-  private static Postgres postgres;
+  private static final String USER = "activemq";
+  private static final String PASSWORD = "right-secret";
+
+  private static PostgresServer postgres;
+  private static String databaseUrl;
   private static BasicDataSource pool;
 
   private final List<BasicDataSource> otherPools = new ArrayList<>();
@@ -75,9 +80,12 @@ final class JdbcCopyTest extends MigrationCase {
 
   @BeforeAll
   static void startPostgres(@TempDir Path directory) throws IOException {
-    assumeTrue(Postgres.programs().isPresent(), "PostgreSQL is not installed");
-    postgres = new Postgres(directory);
-    pool = pool(postgres.url(), Postgres.PASSWORD);
+    assumeTrue(PostgresServer.isInstalled(), PostgresServer.NEEDS_PACKAGE);
+    postgres = PostgresServer.create(directory, "fsync=off");
+    postgres.createUser(USER, PASSWORD);
+    postgres.sql("ALTER USER " + USER + " SUPERUSER");
+    databaseUrl = "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/postgres";
+    pool = pool(databaseUrl, PASSWORD);
   }
 
   @AfterAll
@@ -103,7 +111,7 @@ final class JdbcCopyTest extends MigrationCase {
   private static BasicDataSource pool(String url, String password) {
     BasicDataSource source = new BasicDataSource();
     source.setUrl(url);
-    source.setUsername(Postgres.USER);
+    source.setUsername(USER);
     source.setPassword(password);
     return source;
   }
@@ -156,12 +164,7 @@ final class JdbcCopyTest extends MigrationCase {
 
   @Override
   void configure(BrokerService service) {
-    PolicyEntry prioritized = new PolicyEntry();
-    prioritized.setPrioritizedMessages(true);
-    PolicyMap policies = new PolicyMap();
-    policies.put(URGENT, prioritized);
-    policies.put(ALERTS, prioritized);
-    service.setDestinationPolicy(policies);
+    policyOf(service, URGENT, ALERTS).setPrioritizedMessages(true);
     service.setSchedulerSupport(scheduler);
   }
 
@@ -190,21 +193,9 @@ final class JdbcCopyTest extends MigrationCase {
     }
   }
 
-  private static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
-    List<String> texts = new ArrayList<>();
-    while (texts.size() < count) {
-      Message message = consumer.receive(60_000);
-      assertThat(message).as("the message after %s", texts).isNotNull();
-      texts.add(message.getBody(String.class));
-    }
-    return texts;
-  }
-
   /** Subscribes, publishes {@code own} on the same connection, and consumes {@code count}. */
   private List<String> consume(Subscriber subscriber, int count, int... own) throws Exception {
-    try (Connection connection = new ActiveMQConnectionFactory(address()).createConnection()) {
-      connection.setClientID(subscriber.name());
-      connection.start();
+    try (Connection connection = startedAs(subscriber.name(), address())) {
       Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
       MessageConsumer consumer =
           session.createDurableSubscriber(
@@ -229,9 +220,7 @@ final class JdbcCopyTest extends MigrationCase {
     send(texts);
     publish(URGENT, 1, 9, 4);
     inSession(session -> {
-      Message later = session.createTextMessage("later");
-      later.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
-      session.createProducer(QUEUE).send(later);
+      session.createProducer(QUEUE).send(delayed(session, "later", 3_600_000));
       session.createConsumer(session.createQueue("Consumer.a.VirtualTopic.news"));
     });
     stopOld();
@@ -453,7 +442,7 @@ final class JdbcCopyTest extends MigrationCase {
     store.setLocker(locker);
     locker.setStatements(prefixed("own_"));
     locker.setDataSource(
-        jdbc(postgres.url() + "?currentSchema=leases", Postgres.PASSWORD, null).getDataSource());
+        jdbc(databaseUrl + "?currentSchema=leases", PASSWORD, null).getDataSource());
     assertThat(refusalOf(store)).hasMessageContaining("'other' holds its lease");
 
     adapter.setRetireCopyFrom(true);
@@ -468,18 +457,18 @@ final class JdbcCopyTest extends MigrationCase {
     List<String> before = rows();
     String closedPort = "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/amq";
 
-    assertThat(refusalOf(jdbc(postgres.url(), "wrong-secret", null)))
+    assertThat(refusalOf(jdbc(databaseUrl, "wrong-secret", null)))
         .hasMessageContainingAll("Cannot connect to the database", "authentication failed");
     assertThat(refusalOf(jdbc(closedPort + "?password=url-secret", "any-secret", null)))
         .hasMessageContainingAll("Cannot connect to the database", "refused");
-    assertThat(refusalOf(jdbc(postgres.url(), Postgres.PASSWORD, "org.example.Driver")))
+    assertThat(refusalOf(jdbc(databaseUrl, PASSWORD, "org.example.Driver")))
         .hasMessageContainingAll("org.example.Driver", "lib/extra");
     assertThat(refusalOf(jdbc("jdbc:none://127.0.0.1/amq?password=url-secret", "", null)))
         .hasMessageContainingAll("No suitable driver", "lib/extra");
 
     assertThat(log.has("-secret")).isFalse();
     assertThat(rows()).isEqualTo(before);
-    migrate(jdbc(postgres.url() + "?password=" + Postgres.PASSWORD, Postgres.PASSWORD, null));
+    migrate(jdbc(databaseUrl + "?password=" + PASSWORD, PASSWORD, null));
     assertThat(drain()).containsExactly("old");
     assertThat(log.has("-secret")).isFalse();
   }
@@ -535,14 +524,14 @@ final class JdbcCopyTest extends MigrationCase {
       XASession session = connection.createXASession();
       XAResource resource = session.getXAResource();
       for (int branch = 1; branch <= 2; branch++) {
-        resource.start(XaBrokerCase.xid(branch), XAResource.TMNOFLAGS);
+        resource.start(Branches.xid(branch), XAResource.TMNOFLAGS);
         if (branch == 1) {
           send(session, "a", "b");
         } else {
           receive(session.createDurableSubscriber(PRICES, "reader"), 1);
         }
-        resource.end(XaBrokerCase.xid(branch), XAResource.TMSUCCESS);
-        resource.prepare(XaBrokerCase.xid(branch));
+        resource.end(Branches.xid(branch), XAResource.TMSUCCESS);
+        resource.prepare(Branches.xid(branch));
       }
     }
     stopOld();
@@ -553,8 +542,8 @@ final class JdbcCopyTest extends MigrationCase {
     try (XAConnection connection =
         new ActiveMQXAConnectionFactory(address()).createXAConnection()) {
       XAResource resource = connection.createXASession().getXAResource();
-      resource.commit(XaBrokerCase.xid(1), false);
-      resource.rollback(XaBrokerCase.xid(2));
+      resource.commit(Branches.xid(1), false);
+      resource.rollback(Branches.xid(2));
     }
     stopOld();
     migrate(jdbc());
@@ -608,7 +597,7 @@ final class JdbcCopyTest extends MigrationCase {
     List<String> before = rows();
     migrate(jdbc());
     stop();
-    copyAndRetire(jdbc(postgres.url(), "wrong-secret", null));
+    copyAndRetire(jdbc(databaseUrl, "wrong-secret", null));
     assertThat(refusal()).hasMessageContaining("Cannot connect to the database");
 
     for (int start = 0; start < 2; start++) {
@@ -618,7 +607,7 @@ final class JdbcCopyTest extends MigrationCase {
       stop();
     }
     assertThat(oldRefusal(stockKahaDb())).hasMessageContaining(JournalBlocker.NOTICE);
-    copyAndRetire(jdbc(postgres.url(), "wrong-secret", null));
+    copyAndRetire(jdbc(databaseUrl, "wrong-secret", null));
     start();
     assertThat(log.has("Starting without a check of")).isTrue();
     assertThat(drain()).containsExactly("old");

@@ -1,12 +1,11 @@
 package io.levee.activemq.migration;
 
+import static io.levee.BrokerSetups.policyOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.FaultCase;
-import java.util.List;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
@@ -30,7 +29,7 @@ abstract class KahaDbCopyCase extends FaultCase {
       service.setStoreOpenWireVersion(OpenWireFormat.DEFAULT_LEGACY_VERSION);
     }
     service.setSchedulerSupport(true);
-    service.setDestinationPolicy(priorities());
+    policyOf(service, new ActiveMQQueue("urgent")).setPrioritizedMessages(true);
     service.addConnector(address());
     service.start();
     assertThat(service.waitUntilStarted()).isTrue();
@@ -42,19 +41,10 @@ abstract class KahaDbCopyCase extends FaultCase {
     service.waitUntilStopped();
   }
 
-  private static PolicyMap priorities() {
-    PolicyEntry entry = new PolicyEntry();
-    entry.setQueue("urgent");
-    entry.setPrioritizedMessages(true);
-    PolicyMap policies = new PolicyMap();
-    policies.setPolicyEntries(List.of(entry));
-    return policies;
-  }
-
   final void startWithACopyOf(PersistenceAdapter former) throws Exception {
     adapter.setCopyFrom(former);
     broker.setSchedulerSupport(true);
-    broker.setDestinationPolicy(priorities());
+    policyOf(broker, new ActiveMQQueue("urgent")).setPrioritizedMessages(true);
     start();
   }
 

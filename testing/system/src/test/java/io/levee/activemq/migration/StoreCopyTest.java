@@ -1,13 +1,18 @@
 package io.levee.activemq.migration;
 
+import static io.levee.Branches.prepareBranch;
+import static io.levee.Jms.nextText;
+import static io.levee.Jms.startedAs;
+import static io.levee.Tasks.until;
 import static io.levee.activemq.StartedAdapter.CONTEXT;
 import static io.levee.activemq.StartedAdapter.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Branches;
+import io.levee.Jms;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.RecordingRecoveryListener;
-import io.levee.activemq.XaBrokerCase;
 import io.levee.testkit.ForkedJvm;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -21,13 +26,11 @@ import jakarta.jms.XASession;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAResource;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
@@ -73,9 +76,7 @@ final class StoreCopyTest extends KahaDbCopyCase {
    */
   private List<String> subscribed(String name, int count, String... acknowledged) throws Exception {
     List<String> given = new ArrayList<>();
-    try (Connection connection = new ActiveMQConnectionFactory(address()).createConnection()) {
-      connection.setClientID(name);
-      connection.start();
+    try (Connection connection = startedAs(name, address())) {
       Session session = connection.createSession(false, ActiveMQSession.INDIVIDUAL_ACKNOWLEDGE);
       MessageConsumer consumer = session.createDurableSubscriber(TOPIC, name);
       Message next = consumer.receive(count == 0 ? 100 : 60_000);
@@ -92,11 +93,7 @@ final class StoreCopyTest extends KahaDbCopyCase {
   }
 
   private static void publish(Session session, String... texts) throws JMSException {
-    try (MessageProducer producer = session.createProducer(TOPIC)) {
-      for (String text : texts) {
-        producer.send(session.createTextMessage(text));
-      }
-    }
+    Jms.send(session, TOPIC, texts);
   }
 
   @Test
@@ -124,9 +121,7 @@ final class StoreCopyTest extends KahaDbCopyCase {
   void aDurableSubscriptionWithASelectorWaitsForNothingElse() throws Exception {
     BrokerService former = startFormer(kahaDb());
     subscribe("takes none");
-    try (Connection connection = new ActiveMQConnectionFactory(address()).createConnection()) {
-      connection.setClientID("chooses");
-      connection.start();
+    try (Connection connection = startedAs("chooses", address())) {
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       session.createDurableSubscriber(TOPIC, "chooses", "JMSType = 'wanted'", false);
       publish(session, "1", "2", "3");
@@ -225,8 +220,7 @@ final class StoreCopyTest extends KahaDbCopyCase {
 
     assertThat(jobs(broker)).hasSizeGreaterThanOrEqualTo(4).isSubsetOf(before);
     inSession(session -> {
-      Message soon = session.createConsumer(LATER).receive(60_000);
-      assertThat(((TextMessage) soon).getText()).isEqualTo("soon");
+      assertThat(nextText(session.createConsumer(LATER))).isEqualTo("soon");
     });
   }
 
@@ -243,8 +237,7 @@ final class StoreCopyTest extends KahaDbCopyCase {
 
     startWithACopyOf(kahaDb());
     inSession(session -> {
-      Message soon = session.createConsumer(LATER).receive(60_000);
-      assertThat(((TextMessage) soon).getText()).isEqualTo("soon");
+      assertThat(nextText(session.createConsumer(LATER))).isEqualTo("soon");
     });
   }
 
@@ -263,9 +256,7 @@ final class StoreCopyTest extends KahaDbCopyCase {
   /** What one who publishes these texts, and has a durable subscription without them, is given. */
   private List<String> withoutHisOwn(String... published) throws Exception {
     List<String> given = new ArrayList<>();
-    try (Connection connection = new ActiveMQConnectionFactory(address()).createConnection()) {
-      connection.setClientID("writer");
-      connection.start();
+    try (Connection connection = startedAs("writer", address())) {
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       MessageConsumer consumer = session.createDurableSubscriber(TOPIC, "writer", null, true);
       publish(session, published);
@@ -373,10 +364,7 @@ final class StoreCopyTest extends KahaDbCopyCase {
             Copying.class,
             former.getDirectory().toString(),
             adapterDirectory().toString())) {
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .pollInterval(Duration.ofMillis(5))
-          .until(() -> lastSegment() > 20);
+      until(() -> lastSegment() > 20);
       copying.kill();
     }
 
@@ -393,10 +381,7 @@ final class StoreCopyTest extends KahaDbCopyCase {
         new ActiveMQXAConnectionFactory(address()).createXAConnection()) {
       XASession session = connection.createXASession();
       XAResource resource = session.getXAResource();
-      resource.start(XaBrokerCase.xid(1), XAResource.TMNOFLAGS);
-      send(session, "in doubt");
-      resource.end(XaBrokerCase.xid(1), XAResource.TMSUCCESS);
-      resource.prepare(XaBrokerCase.xid(1));
+      prepareBranch(resource, Branches.xid(1), () -> send(session, "in doubt"));
     }
     stop(former);
 
@@ -406,7 +391,7 @@ final class StoreCopyTest extends KahaDbCopyCase {
     former = startFormer(kahaDb());
     try (XAConnection connection =
         new ActiveMQXAConnectionFactory(address()).createXAConnection()) {
-      connection.createXASession().getXAResource().commit(XaBrokerCase.xid(1), false);
+      connection.createXASession().getXAResource().commit(Branches.xid(1), false);
     }
     stop(former);
     startWithACopyOf(kahaDb());

@@ -1,12 +1,14 @@
 package io.levee.activemq.scheduler;
 
+import static io.levee.BrokerSetups.setVirtual;
+import static io.levee.Jms.nextText;
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.StoreQuota;
 import jakarta.jms.Connection;
-import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.util.ArrayList;
@@ -18,19 +20,14 @@ import org.apache.activemq.RedeliveryPolicy;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.policy.RedeliveryPolicyMap;
-import org.apache.activemq.broker.region.virtual.VirtualDestination;
-import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
 import org.apache.activemq.broker.scheduler.Job;
 import org.apache.activemq.broker.util.RedeliveryPlugin;
-import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,11 +50,6 @@ final class RedeliveryPluginTest extends FaultCase {
 
   private Connection connection;
   private Session session;
-
-  @AfterEach
-  void disconnect() throws Exception {
-    connection.close();
-  }
 
   @ParameterizedTest
   @EnumSource
@@ -87,7 +79,7 @@ final class RedeliveryPluginTest extends FaultCase {
     fail(consumer, "poison");
     List<String> rest = new ArrayList<>();
     while (rest.size() < 3) {
-      rest.add(next(consumer));
+      rest.add(nextText(consumer));
       if (rest.getLast().equals("poison")) {
         session.rollback();
       } else {
@@ -175,9 +167,7 @@ final class RedeliveryPluginTest extends FaultCase {
   void aRetryReachesOnlyItsQueueOfAVirtualTopic(boolean copiesNameTheirQueue) throws Exception {
     VirtualTopic topic = new VirtualTopic();
     topic.setSetOriginalDestination(copiesNameTheirQueue);
-    VirtualDestinationInterceptor interceptor = new VirtualDestinationInterceptor();
-    interceptor.setVirtualDestinations(new VirtualDestination[] {topic});
-    broker.setDestinationInterceptors(new DestinationInterceptor[] {interceptor});
+    setVirtual(broker, topic);
     startWithPlugin();
     MessageConsumer billing = session.createConsumer(BILLING);
     MessageConsumer mail = session.createConsumer(MAIL);
@@ -255,8 +245,8 @@ final class RedeliveryPluginTest extends FaultCase {
     factory.getPrefetchPolicy().setAll(1);
     factory.getRedeliveryPolicy().setMaximumRedeliveries(0);
     factory.getRedeliveryPolicy().setPreDispatchCheck(false);
-    connection = factory.createConnection();
-    connection.start();
+    connection = started(factory.createConnection());
+    connections.add(connection);
     session = connection.createSession(Session.SESSION_TRANSACTED);
   }
 
@@ -264,27 +254,17 @@ final class RedeliveryPluginTest extends FaultCase {
     inSession(plain -> plain.createProducer(EVENTS).send(plain.createTextMessage(text)));
   }
 
-  private static String next(MessageConsumer consumer) throws Exception {
-    Message message = consumer.receive(60_000);
-    assertThat(message).isNotNull();
-    return message.getBody(String.class);
-  }
-
   private void process(MessageConsumer consumer, String text) throws Exception {
-    assertThat(next(consumer)).isEqualTo(text);
+    assertThat(nextText(consumer)).isEqualTo(text);
     session.commit();
   }
 
   private void fail(MessageConsumer consumer, String text) throws Exception {
-    assertThat(next(consumer)).isEqualTo(text);
+    assertThat(nextText(consumer)).isEqualTo(text);
     session.rollback();
   }
 
   private List<Job> jobs() throws Exception {
     return broker.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs();
-  }
-
-  private int stored(ActiveMQDestination queue) throws Exception {
-    return broker.getDestination(queue).getMessageStore().getMessageCount();
   }
 }

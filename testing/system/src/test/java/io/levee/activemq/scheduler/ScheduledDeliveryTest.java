@@ -1,7 +1,12 @@
 package io.levee.activemq.scheduler;
 
+import static io.levee.BrokerSetups.setVirtual;
+import static io.levee.Jms.nextText;
+import static io.levee.Jms.startedAs;
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.Jms;
 import io.levee.activemq.PowerCutCase;
 import io.levee.activemq.limit.Quotas;
 import jakarta.jms.Connection;
@@ -13,18 +18,12 @@ import jakarta.jms.MessageFormatRuntimeException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
-import jakarta.jms.TextMessage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQConnection;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
-import org.apache.activemq.broker.region.DestinationInterceptor;
-import org.apache.activemq.broker.region.virtual.VirtualDestination;
-import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
 import org.apache.activemq.broker.scheduler.JobScheduler;
 import org.apache.activemq.command.ActiveMQDestination;
@@ -54,9 +53,7 @@ final class ScheduledDeliveryTest extends PowerCutCase {
   void configure() {
     broker.setSchedulerSupport(true);
     virtual.setName("VirtualTopic.>");
-    VirtualDestinationInterceptor interceptor = new VirtualDestinationInterceptor();
-    interceptor.setVirtualDestinations(new VirtualDestination[] {virtual});
-    broker.setDestinationInterceptors(new DestinationInterceptor[] {interceptor});
+    setVirtual(broker, virtual);
   }
 
   private void startWithQueues() throws Exception {
@@ -85,20 +82,11 @@ final class ScheduledDeliveryTest extends PowerCutCase {
   }
 
   private List<String> receive(ActiveMQQueue queue, int count) throws JMSException {
-    List<String> texts = new ArrayList<>();
-    MessageConsumer consumer = session().createConsumer(queue);
-    while (texts.size() < count) {
-      texts.add(((TextMessage) consumer.receive(60_000)).getText());
-    }
-    return texts;
+    return Jms.receive(session().createConsumer(queue), count);
   }
 
   private int jobs() throws Exception {
     return broker.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs().size();
-  }
-
-  private long enqueued(ActiveMQQueue queue) throws Exception {
-    return broker.getDestination(queue).getDestinationStatistics().getEnqueues().getCount();
   }
 
   /** Returns when a job that is due after all earlier ones has been delivered. */
@@ -180,10 +168,7 @@ final class ScheduledDeliveryTest extends PowerCutCase {
   void aJobThatFiresAgainReachesEachDurableSubscriberOnce(String name, int runs) throws Exception {
     startWithQueues();
     ActiveMQTopic topic = new ActiveMQTopic(name);
-    ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(address());
-    factory.setClientID("subscriber");
-    try (Connection connection = factory.createConnection()) {
-      connection.start();
+    try (Connection connection = startedAs("subscriber", address())) {
       Session subscriber = connection.createSession(Session.AUTO_ACKNOWLEDGE);
       MessageConsumer online = subscriber.createDurableSubscriber(topic, "online");
       subscriber.createDurableSubscriber(topic, "offline").close();
@@ -210,8 +195,7 @@ final class ScheduledDeliveryTest extends PowerCutCase {
       for (MessageConsumer consumer :
           List.of(online, subscriber.createDurableSubscriber(topic, "offline"))) {
         for (int i = 0; i <= runs; i++) {
-          assertThat(((TextMessage) consumer.receive(60_000)).getText())
-              .isEqualTo(i < runs ? "tick" : "last");
+          assertThat(nextText(consumer)).isEqualTo(i < runs ? "tick" : "last");
         }
       }
       assertThat(

@@ -1,5 +1,6 @@
 package io.levee.activemq.scheduler;
 
+import static io.levee.BrokerSetups.leveeIn;
 import static io.levee.activemq.AdapterInternals.handle;
 import static io.levee.activemq.StartedAdapter.CONTEXT;
 import static io.levee.activemq.StartedAdapter.ack;
@@ -232,8 +233,7 @@ final class ScheduledJobsTest {
       awaitAllDue(scheduler);
     }
     long free = directory.toFile().getUsableSpace();
-    LeveePersistenceAdapter full = new LeveePersistenceAdapter();
-    full.setDirectory(directory.toFile());
+    LeveePersistenceAdapter full = leveeIn(directory);
     full.setDiskReserve(String.valueOf(free + free / 2));
     full.start();
     try {
@@ -418,13 +418,10 @@ final class ScheduledJobsTest {
           }
           return null;
         };
-    ExecutorService threads = Executors.newFixedThreadPool(16);
-    try {
+    try (ExecutorService threads = Executors.newFixedThreadPool(16)) {
       for (Future<Void> done : threads.invokeAll(Collections.nCopies(16, adding))) {
         done.get();
       }
-    } finally {
-      threads.shutdown();
     }
   }
 
@@ -457,8 +454,7 @@ final class ScheduledJobsTest {
           .getJobScheduler("JMS")
           .schedule("a", payload("p"), AN_HOUR);
     }
-    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
-    adapter.setDirectory(directory.toFile());
+    LeveePersistenceAdapter adapter = leveeIn(directory);
     adapter.deleteAllMessages();
     adapter.start();
     try {

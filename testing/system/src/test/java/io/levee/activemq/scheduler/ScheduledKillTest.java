@@ -1,5 +1,7 @@
 package io.levee.activemq.scheduler;
 
+import static io.levee.Jms.delayed;
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,7 +22,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,9 +46,7 @@ final class ScheduledKillTest {
       Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
       MessageProducer producer = session.createProducer(QUEUE);
       for (String text : texts) {
-        TextMessage message = session.createTextMessage(text);
-        message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1_000);
-        producer.send(message);
+        producer.send(delayed(session, text, 1_000));
       }
       session.commit();
     }
@@ -55,8 +54,7 @@ final class ScheduledKillTest {
 
   /** Receives up to the marker, or until the broker is gone. */
   private void receive(TestBroker broker) {
-    try (Connection connection = BrokerSetups.syncClients(broker).createConnection()) {
-      connection.start();
+    try (Connection connection = started(BrokerSetups.syncClients(broker).createConnection())) {
       Session session = connection.createSession(false, Session.CLIENT_ACKNOWLEDGE);
       MessageConsumer consumer = session.createConsumer(QUEUE);
       for (TextMessage next; (next = (TextMessage) consumer.receive(60_000)) != null; ) {

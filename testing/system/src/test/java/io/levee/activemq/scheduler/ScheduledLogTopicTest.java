@@ -1,5 +1,7 @@
 package io.levee.activemq.scheduler;
 
+import static io.levee.Jms.delayed;
+import static io.levee.Jms.receive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -78,10 +80,7 @@ final class ScheduledLogTopicTest extends ReplayCase {
       send(client, "both", numbered(1, 10));
       throw new IOException("before the job's commit");
     });
-    Message message = session.createTextMessage("tick");
-    message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 10);
-
-    session.createProducer(session.createTopic("both")).send(message);
+    session.createProducer(session.createTopic("both")).send(delayed(session, "tick", 10));
 
     JobScheduler jobs = broker.getJobSchedulerStore().getJobScheduler("JMS");
     await().until(() -> beforeJobCommit.get() == null && jobs.getAllJobs().isEmpty());

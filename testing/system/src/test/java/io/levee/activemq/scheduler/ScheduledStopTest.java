@@ -1,5 +1,8 @@
 package io.levee.activemq.scheduler;
 
+import static io.levee.Jms.delayed;
+import static io.levee.Jms.nextMessage;
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.system.TestBroker;
@@ -7,8 +10,6 @@ import jakarta.jms.Connection;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
 import java.nio.file.Path;
-import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.Service;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -40,17 +41,14 @@ final class ScheduledStopTest {
         });
     try (Connection connection = connect(broker)) {
       Session session = connection.createSession();
-      Message message = session.createTextMessage("later");
-      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, DELAY_MILLIS);
-      session.createProducer(null).send(QUEUE, message);
+      session.createProducer(null).send(QUEUE, delayed(session, "later", DELAY_MILLIS));
     } finally {
       broker.stop();
     }
 
     BrokerService restarted = start();
     try (Connection connection = connect(restarted)) {
-      Message received = connection.createSession().createConsumer(QUEUE).receive(60_000);
-      assertThat(received).isNotNull();
+      Message received = nextMessage(connection.createSession().createConsumer(QUEUE));
       assertThat(received.getBody(String.class)).isEqualTo("later");
     } finally {
       restarted.stop();
@@ -67,9 +65,6 @@ final class ScheduledStopTest {
 
   private static Connection connect(BrokerService broker) throws Exception {
     int port = broker.getTransportConnectors().get(0).getServer().getSocketAddress().getPort();
-    Connection connection =
-        new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port).createConnection();
-    connection.start();
-    return connection;
+    return started("tcp://127.0.0.1:" + port);
   }
 }

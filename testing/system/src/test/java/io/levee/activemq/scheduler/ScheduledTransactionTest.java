@@ -1,6 +1,6 @@
 package io.levee.activemq.scheduler;
 
-import static io.levee.activemq.XaBrokerCase.xid;
+import static io.levee.Branches.xid;
 import static org.apache.activemq.ScheduledMessage.AMQ_SCHEDULED_CRON;
 import static org.apache.activemq.ScheduledMessage.AMQ_SCHEDULED_DELAY;
 import static org.apache.activemq.ScheduledMessage.AMQ_SCHEDULED_REPEAT;
@@ -8,8 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.BrokerSetups;
+import io.levee.Jms;
+import io.levee.Stomp;
 import io.levee.activemq.AdapterInternals;
-import io.levee.activemq.FailoverCase;
 import io.levee.activemq.PowerCutCase;
 import io.levee.activemq.TransactedClient;
 import io.levee.activemq.TransactedClient.Kind;
@@ -22,7 +23,7 @@ import io.levee.activemq.schema.JobEntry;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
-import io.levee.system.LoginBrokerService;
+import io.levee.system.Setups;
 import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -32,8 +33,6 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.XASession;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,7 +51,6 @@ import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Synchronization;
-import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.activemq.util.ByteSequence;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.BeforeEach;
@@ -151,10 +149,7 @@ final class ScheduledTransactionTest extends PowerCutCase {
       assertThat(syncs() - before).isOne();
     }
     int port = stomp.getConnectUri().getPort();
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      StompConnection client = new StompConnection();
-      client.open(socket);
-      client.connect(LoginBrokerService.USER, LoginBrokerService.PASSWORD);
+    try (Stomp client = new Stomp(port)) {
       long before = syncs();
       for (String end : List.of("ABORT", "COMMIT")) {
         client.begin(end);
@@ -338,7 +333,7 @@ final class ScheduledTransactionTest extends PowerCutCase {
         commit.get();
       }
       MessageConsumer consumer = small.connect("").createSession().createConsumer(REMINDERS);
-      assertThat(FailoverCase.receive(consumer, sessions.size())).containsOnly("last");
+      assertThat(Jms.receive(consumer, sessions.size())).containsOnly("last");
       small.stop();
       try (MessageStore store =
           LevelDbMessageStore.open(small.directory().resolve("store"), StoreOptions.DEFAULT)) {
@@ -358,7 +353,7 @@ final class ScheduledTransactionTest extends PowerCutCase {
             throw new IOException("refused");
           }
         };
-    BrokerSetups.addPlugin(
+    Setups.addPlugin(
         broker,
         new BrokerPluginSupport() {
           @Override
@@ -375,8 +370,7 @@ final class ScheduledTransactionTest extends PowerCutCase {
       assertThatThrownBy(client::commit).hasMessageContaining("POST COMMIT FAILED");
     }
     // No marker, because its job would make the dispatcher find this one.
-    assertThat(FailoverCase.receive(session().createConsumer(REMINDERS), 1))
-        .containsExactly("committed");
+    assertThat(Jms.receive(session().createConsumer(REMINDERS), 1)).containsExactly("committed");
   }
 
   @Test

@@ -15,7 +15,7 @@ public class CronSchedulerOnLeveeTest extends JmsCronSchedulerTest {
 
   @Override
   protected BrokerService createBroker(boolean delete) throws Exception {
-    return SchedulerBrokers.onLevee(super.createBroker(delete), delete);
+    return SuiteBrokers.onLevee(super.createBroker(delete), delete);
   }
 
   @Override

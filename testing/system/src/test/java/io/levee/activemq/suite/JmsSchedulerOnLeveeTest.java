@@ -8,7 +8,7 @@ public class JmsSchedulerOnLeveeTest extends JmsSchedulerTest {
 
   @Override
   protected BrokerService createBroker(boolean delete) throws Exception {
-    return SchedulerBrokers.onLevee(super.createBroker(delete), delete);
+    return SuiteBrokers.onLevee(super.createBroker(delete), delete);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.levee.activemq.suite;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import junit.framework.Test;
 import org.apache.activemq.JMSXAConsumerTest;
 import org.apache.activemq.broker.BrokerService;
@@ -10,11 +9,7 @@ public class JmsXaConsumerOnLeveeTest extends JMSXAConsumerTest {
 
   @Override
   protected BrokerService createBroker() throws Exception {
-    BrokerService broker = super.createBroker();
-    broker.setPersistent(true);
-    broker.setDeleteAllMessagesOnStartup(true);
-    broker.setPersistenceAdapter(new LeveePersistenceAdapter());
-    return broker;
+    return SuiteBrokers.onEmptyLevee(super.createBroker());
   }
 
   public static Test suite() {

@@ -8,7 +8,7 @@ public class JobManagementByJmxOnLeveeTest extends JobSchedulerJmxManagementTest
 
   @Override
   protected BrokerService createBroker(boolean delete) throws Exception {
-    return SchedulerBrokers.onLevee(super.createBroker(delete), delete);
+    return SuiteBrokers.onLevee(super.createBroker(delete), delete);
   }
 
   @Override

@@ -8,7 +8,7 @@ public class JobManagementOnLeveeTest extends JobSchedulerManagementTest {
 
   @Override
   protected BrokerService createBroker(boolean delete) throws Exception {
-    return SchedulerBrokers.onLevee(super.createBroker(delete), delete);
+    return SuiteBrokers.onLevee(super.createBroker(delete), delete);
   }
 
   @Override

@@ -8,6 +8,6 @@ public class JobSchedulerShutdownOnLeveeTest extends JobSchedulerBrokerShutdownT
 
   @Override
   protected BrokerService createBroker() throws Exception {
-    return SchedulerBrokers.onLeveeInstead(super.createBroker());
+    return SuiteBrokers.onLeveeInstead(super.createBroker());
   }
 }

@@ -8,6 +8,6 @@ public class JobSchedulerUsageOnLeveeTest extends JobSchedulerStoreUsageTest {
 
   @Override
   protected BrokerService createBroker() throws Exception {
-    return SchedulerBrokers.onLeveeInstead(super.createBroker());
+    return SuiteBrokers.onLeveeInstead(super.createBroker());
   }
 }

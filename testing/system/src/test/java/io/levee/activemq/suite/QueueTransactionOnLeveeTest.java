@@ -1,6 +1,5 @@
 package io.levee.activemq.suite;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import org.apache.activemq.JmsQueueTransactionTest;
 import org.apache.activemq.broker.BrokerService;
 
@@ -9,10 +8,6 @@ public class QueueTransactionOnLeveeTest extends JmsQueueTransactionTest {
 
   @Override
   protected BrokerService createBroker() throws Exception {
-    BrokerService broker = super.createBroker();
-    broker.setPersistent(true);
-    broker.setDeleteAllMessagesOnStartup(true);
-    broker.setPersistenceAdapter(new LeveePersistenceAdapter());
-    return broker;
+    return SuiteBrokers.onEmptyLevee(super.createBroker());
   }
 }

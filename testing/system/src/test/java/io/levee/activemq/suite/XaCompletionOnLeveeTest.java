@@ -1,11 +1,11 @@
 package io.levee.activemq.suite;
 
+import static io.levee.system.Setups.defaultPolicy;
+
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.system.LoginBrokerService;
 import java.util.List;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.store.jdbc.XACompletionTest;
 import org.junit.runners.Parameterized;
 
@@ -21,13 +21,10 @@ public class XaCompletionOnLeveeTest extends XACompletionTest {
   /** The base class starts its broker in here, so there is no hook to set an adapter before. */
   @Override
   protected BrokerService createBroker(boolean delete) throws Exception {
-    PolicyEntry everywhere = new PolicyEntry();
-    everywhere.setExpireMessagesPeriod(0);
-    PolicyMap policies = new PolicyMap();
-    policies.setDefaultEntry(everywhere);
+
     BrokerService started = new LoginBrokerService();
     started.setAdvisorySupport(false);
-    started.setDestinationPolicy(policies);
+    defaultPolicy(started).setExpireMessagesPeriod(0);
     started.setDeleteAllMessagesOnStartup(delete);
     started.setPersistenceAdapter(new LeveePersistenceAdapter());
     connectionUri = started.addConnector("tcp://127.0.0.1:0").getPublishableConnectString();

@@ -4,9 +4,9 @@ import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.Branches;
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.StartedAdapter;
-import io.levee.activemq.XaBrokerCase;
 import io.levee.activemq.admin.BranchControl;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.schema.BranchParts;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 final class BranchPartsTest extends FaultCase {
 
-  private static final Xid XID = XaBrokerCase.xid(1);
+  private static final Xid XID = Branches.xid(1);
   private static final BranchId OWNER =
       new BranchId(
           XID.getFormatId(),

@@ -1,5 +1,9 @@
 package io.levee.activemq.transaction;
 
+import static io.levee.Branches.xid;
+import static io.levee.Jms.nextMessage;
+import static io.levee.Jms.started;
+import static io.levee.system.Setups.defaultPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -25,7 +29,6 @@ import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.DestinationStatistics;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -48,12 +51,9 @@ final class HeldMessagesTest extends XaBrokerCase {
 
   @Override
   protected void configure(BrokerService starting) {
-    PolicyEntry policy = new PolicyEntry();
+    PolicyEntry policy = defaultPolicy(starting);
     policy.setMaxPageSize(PAGE);
     policy.setUseCache(false);
-    PolicyMap policies = new PolicyMap();
-    policies.setDefaultEntry(policy);
-    starting.setDestinationPolicy(policies);
   }
 
   @ParameterizedTest
@@ -255,8 +255,7 @@ final class HeldMessagesTest extends XaBrokerCase {
     resource.start(xid(++branches), XAResource.TMNOFLAGS);
     Message message = null;
     for (String text : texts) {
-      message = consumer.receive(60_000);
-      assertThat(message).as(text).isNotNull();
+      message = nextMessage(consumer);
       assertThat(message.getBody(String.class)).isEqualTo(text);
     }
     resource.end(xid(branches), XAResource.TMSUCCESS);
@@ -310,7 +309,7 @@ final class HeldMessagesTest extends XaBrokerCase {
 
   private List<String> drain(ActiveMQQueue queue) throws Exception {
     broker.getDestination(source).getMessageStore().getMessageCount(); // waits for its writes
-    try (Connection direct = started(new ActiveMQConnectionFactory(uri()).createConnection())) {
+    try (Connection direct = started(uri())) {
       return QueueDrain.texts(broker, direct.createSession(), queue);
     }
   }

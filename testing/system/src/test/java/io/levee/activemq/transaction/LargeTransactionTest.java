@@ -37,7 +37,7 @@ final class LargeTransactionTest extends FaultCase {
         .sum();
   }
 
-  private int stored(ActiveMQQueue queue) throws IOException {
+  private int storedIn(ActiveMQQueue queue) throws IOException {
     return adapter.createQueueMessageStore(queue).getMessageCount();
   }
 
@@ -57,14 +57,14 @@ final class LargeTransactionTest extends FaultCase {
       client.begin();
       client.send(QUEUE, count, body, property);
       assertThat(bodiesWrittenAhead()).isPositive();
-      assertThat(stored(QUEUE)).isZero();
+      assertThat(storedIn(QUEUE)).isZero();
       client.commit();
     }
     assertThat(bodiesWrittenAhead()).isZero();
     stop();
     start();
 
-    assertThat(stored(QUEUE)).isEqualTo(count);
+    assertThat(storedIn(QUEUE)).isEqualTo(count);
     inSession(
         session -> TransactedClient.expect(session.createConsumer(QUEUE), count, body, property));
   }
@@ -84,7 +84,7 @@ final class LargeTransactionTest extends FaultCase {
       assertThat(bodiesWrittenAhead()).isPositive();
     }
     await().until(() -> bodiesWrittenAhead() == 0);
-    assertThat(stored(QUEUE)).isZero();
+    assertThat(storedIn(QUEUE)).isZero();
   }
 
   @ParameterizedTest
@@ -156,7 +156,7 @@ final class LargeTransactionTest extends FaultCase {
       client.commit();
     }
     for (ActiveMQQueue queue : queues) {
-      assertThat(stored(queue)).isEqualTo(40);
+      assertThat(storedIn(queue)).isEqualTo(40);
     }
   }
 

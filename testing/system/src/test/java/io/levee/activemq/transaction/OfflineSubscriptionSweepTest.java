@@ -1,17 +1,19 @@
 package io.levee.activemq.transaction;
 
-import static io.levee.activemq.PowerCutCase.until;
+import static io.levee.Branches.prepareBranch;
+import static io.levee.Branches.xid;
+import static io.levee.Jms.started;
+import static io.levee.Jms.startedAs;
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.FailoverCase;
+import io.levee.Jms;
 import io.levee.activemq.XaBrokerCase;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.util.Arrays;
 import java.util.List;
-import javax.transaction.xa.XAResource;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -36,28 +38,19 @@ final class OfflineSubscriptionSweepTest extends XaBrokerCase {
     var factory = new ActiveMQXAConnectionFactory(uri());
     factory.setClientID("client");
     try (var subscriber = factory.createXAConnection();
-        Connection plain = started(new ActiveMQConnectionFactory(uri()).createConnection())) {
+        Connection plain = started(uri())) {
       subscriber.start();
       var own = subscriber.createXASession();
       MessageConsumer consumer = own.createDurableSubscriber(PRICES, "needed");
-      FailoverCase.send(plain.createSession(), PRICES, "held");
-      own.getXAResource().start(xid(1), XAResource.TMNOFLAGS);
-      FailoverCase.receive(consumer, 1);
-      own.getXAResource().end(xid(1), XAResource.TMSUCCESS);
-      own.getXAResource().prepare(xid(1));
+      Jms.send(plain.createSession(), PRICES, "held");
+      prepareBranch(own.getXAResource(), xid(1), () -> Jms.receive(consumer, 1));
     }
     for (int sweep = 0; sweep < 2; sweep++) { // the second starts after the first has ended
-      try (Connection other = connectAs("other")) {
+      try (Connection other = startedAs("other", uri())) {
         other.createSession().createDurableSubscriber(PRICES, "unused");
       }
       until(() -> subscriptions().equals(List.of("needed")));
     }
-  }
-
-  private Connection connectAs(String clientId) throws Exception {
-    var factory = new ActiveMQConnectionFactory(uri());
-    factory.setClientID(clientId);
-    return started(factory.createConnection());
   }
 
   private List<String> subscriptions() throws Exception {
@@ -75,15 +68,15 @@ final class OfflineSubscriptionSweepTest extends XaBrokerCase {
 
   @Test
   void aSubscriberThatComesBackGetsItsMessages() throws Exception {
-    try (Connection client = connectAs("client")) {
+    try (Connection client = startedAs("client", uri())) {
       Session plain = client.createSession();
-      FailoverCase.send(plain, PRICES, "while offline");
+      Jms.send(plain, PRICES, "while offline");
       MessageConsumer consumer = plain.createDurableSubscriber(PRICES, "needed");
-      assertThat(FailoverCase.receive(consumer, 1)).containsExactly("while offline");
+      assertThat(Jms.receive(consumer, 1)).containsExactly("while offline");
       resource.rollback(xid(1));
-      assertThat(FailoverCase.receive(consumer, 1)).containsExactly("held");
-      FailoverCase.send(plain, PRICES, "later");
-      assertThat(FailoverCase.receive(consumer, 1)).containsExactly("later");
+      assertThat(Jms.receive(consumer, 1)).containsExactly("held");
+      Jms.send(plain, PRICES, "later");
+      assertThat(Jms.receive(consumer, 1)).containsExactly("later");
     }
   }
 }

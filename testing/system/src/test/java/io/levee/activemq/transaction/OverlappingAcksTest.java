@@ -1,6 +1,7 @@
 package io.levee.activemq.transaction;
 
-import static io.levee.activemq.XaBrokerCase.xid;
+import static io.levee.Branches.xid;
+import static io.levee.Jms.receive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.FailoverCase;

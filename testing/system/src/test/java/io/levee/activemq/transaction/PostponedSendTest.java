@@ -1,6 +1,10 @@
 package io.levee.activemq.transaction;
 
+import static io.levee.BrokerSetups.compositeQueue;
+import static io.levee.BrokerSetups.setVirtual;
+import static io.levee.Jms.receive;
 import static io.levee.activemq.AdapterInternals.handle;
+import static io.levee.system.Setups.defaultPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -22,12 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.transaction.xa.XAException;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
-import org.apache.activemq.broker.region.virtual.VirtualDestination;
-import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -61,22 +61,14 @@ final class PostponedSendTest extends ReplayCase {
   @Override
   public void configure(BrokerService toBeStarted) {
     adapter.setMaxMessageSize("10kb");
-    PolicyEntry limited = new PolicyEntry();
+    PolicyEntry limited = defaultPolicy(toBeStarted);
     limited.setMemoryLimit(MEMORY_LIMIT);
     limited.setAdvisoryForDelivery(true); // sent after the commit, with the context of the send
-    PolicyMap policies = new PolicyMap();
-    policies.setDefaultEntry(limited);
-    toBeStarted.setDestinationPolicy(policies);
-    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
-    virtual.setVirtualDestinations(
-        new VirtualDestination[] {composite("serial", false), composite("concurrent", true)});
-    toBeStarted.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
+    setVirtual(toBeStarted, composite("serial", false), composite("concurrent", true));
   }
 
   private static CompositeQueue composite(String name, boolean concurrent) {
-    CompositeQueue queue = new CompositeQueue();
-    queue.setName(name);
-    queue.setForwardTo(List.of(FULL, FREE, ALSO_FULL));
+    CompositeQueue queue = compositeQueue(name, List.of(FULL, FREE, ALSO_FULL));
     queue.setConcurrentSend(concurrent);
     return queue;
   }

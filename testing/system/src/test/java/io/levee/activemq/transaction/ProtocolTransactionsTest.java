@@ -1,11 +1,13 @@
 package io.levee.activemq.transaction;
 
+import static io.levee.Jms.started;
 import static io.levee.activemq.AdapterInternals.handle;
+import static io.levee.system.Setups.defaultPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.Stomp;
 import io.levee.activemq.FaultCase;
-import io.levee.system.LoginBrokerService;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.Message;
@@ -14,15 +16,12 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import jakarta.jms.TransactionRolledBackException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.activemq.transport.stomp.StompFrame;
@@ -49,11 +48,8 @@ final class ProtocolTransactionsTest extends FaultCase {
   @BeforeEach
   void startWithAFullQueue() throws Exception {
     adapter.setMaxMessageSize("10kb");
-    PolicyEntry limited = new PolicyEntry();
+    PolicyEntry limited = defaultPolicy(broker);
     limited.setMemoryLimit(1 << 20);
-    PolicyMap policies = new PolicyMap();
-    policies.setDefaultEntry(limited);
-    broker.setDestinationPolicy(policies);
     amqp = broker.addConnector("amqp://127.0.0.1:0?transport.transformer=jms");
     stomp = broker.addConnector("stomp://127.0.0.1:0");
     start();
@@ -69,9 +65,7 @@ final class ProtocolTransactionsTest extends FaultCase {
 
   private Connection amqp(String options) throws Exception {
     String url = "amqp://127.0.0.1:" + amqp.getConnectUri().getPort() + options;
-    Connection client = new JmsConnectionFactory(url).createConnection();
-    client.start();
-    return client;
+    return started(new JmsConnectionFactory(url).createConnection());
   }
 
   private static void sendTo(Session session, ActiveMQQueue queue, String text) throws Exception {
@@ -159,11 +153,7 @@ final class ProtocolTransactionsTest extends FaultCase {
 
   /** Sends a whole transaction before it reads a frame, and returns the reply to the commit. */
   private StompFrame commitOverStomp(String textForFullQueue, boolean receipts) throws Exception {
-    try (Socket socket =
-        new Socket(InetAddress.getLoopbackAddress(), stomp.getConnectUri().getPort())) {
-      StompConnection client = new StompConnection();
-      client.open(socket);
-      client.connect(LoginBrokerService.USER, LoginBrokerService.PASSWORD);
+    try (Stomp client = new Stomp(stomp.getConnectUri().getPort())) {
       client.begin("tx");
       client.send("/queue/orders", "accepted", "tx", headers(receipts));
       client.send("/queue/full", textForFullQueue, "tx", headers(receipts));
@@ -192,11 +182,7 @@ final class ProtocolTransactionsTest extends FaultCase {
       String scheme, String action, String headers) throws Exception {
     TransportConnector connector = broker.addConnector(scheme + "://127.0.0.1:0");
     broker.startTransportConnector(connector);
-    try (Socket socket =
-        new Socket(InetAddress.getLoopbackAddress(), connector.getConnectUri().getPort())) {
-      StompConnection client = new StompConnection();
-      client.open(socket);
-      client.connect(LoginBrokerService.USER, LoginBrokerService.PASSWORD);
+    try (Stomp client = new Stomp(connector.getConnectUri().getPort())) {
       client.begin("tx");
       client.begin("other");
       client.send("/queue/orders", "rolled back", "tx", headers(false));

@@ -1,5 +1,8 @@
 package io.levee.activemq.transaction;
 
+import static io.levee.Branches.xid;
+import static io.levee.Jms.nextText;
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
@@ -10,14 +13,12 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAResource;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.CompositeDestinationInterceptor;
 import org.apache.activemq.broker.region.Destination;
@@ -58,7 +59,7 @@ final class RecoveredBranchPagingTest extends XaBrokerCase {
     resource.start(xid(1), XAResource.TMNOFLAGS);
     MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE));
     for (String text : MANY) {
-      assertThat(((TextMessage) consumer.receive(60_000)).getText()).isEqualTo(text);
+      assertThat(nextText(consumer)).isEqualTo(text);
     }
     prepareAndRestart();
     resource.rollback(xid(1));
@@ -75,7 +76,7 @@ final class RecoveredBranchPagingTest extends XaBrokerCase {
     put(MANY.toArray(String[]::new));
     putWithoutCache("later");
 
-    try (Connection holder = started(new ActiveMQConnectionFactory(uri()).createConnection())) {
+    try (Connection holder = started(uri())) {
       hold(holder, 2);
 
       List<String> rest = new ArrayList<>(MANY.subList(1, MANY.size()));
@@ -170,7 +171,7 @@ final class RecoveredBranchPagingTest extends XaBrokerCase {
   }
 
   private void assertHeldMessageIsNotReadAgain() throws Exception {
-    try (Connection holder = started(new ActiveMQConnectionFactory(uri()).createConnection())) {
+    try (Connection holder = started(uri())) {
       hold(holder, 1);
       assertThat(drain()).isEqualTo(MANY.subList(1, MANY.size()));
 

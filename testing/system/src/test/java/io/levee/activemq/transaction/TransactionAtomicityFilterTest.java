@@ -1,5 +1,8 @@
 package io.levee.activemq.transaction;
 
+import static io.levee.Branches.xid;
+import static io.levee.Jms.nextText;
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +13,6 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
@@ -102,11 +104,11 @@ final class TransactionAtomicityFilterTest extends XaBrokerCase {
     try (Connection client = started(cutBeforeCommit());
         Session transacted = client.createSession(true, Session.SESSION_TRANSACTED);
         MessageConsumer consumer = transacted.createConsumer(transacted.createQueue(QUEUE))) {
-      assertThat(text(consumer)).isEqualTo("first");
+      assertThat(nextText(consumer)).isEqualTo("first");
       assertThatThrownBy(transacted::commit)
           .isInstanceOf(TransactionRolledBackException.class)
           .hasMessageContaining("lost with the connection");
-      assertThat(text(consumer)).isEqualTo("first");
+      assertThat(nextText(consumer)).isEqualTo("first");
       transacted.commit();
     }
     assertThat(drain()).isEmpty();
@@ -120,7 +122,7 @@ final class TransactionAtomicityFilterTest extends XaBrokerCase {
       client.start();
       cut.getXAResource().start(xid(1), XAResource.TMNOFLAGS);
       try (MessageConsumer consumer = cut.createConsumer(cut.createQueue(QUEUE))) {
-        assertThat(text(consumer)).isEqualTo("first");
+        assertThat(nextText(consumer)).isEqualTo("first");
         cut.getXAResource().end(xid(1), XAResource.TMSUCCESS);
         assertThat(codeOf(() -> cut.getXAResource().prepare(xid(1))))
             .isEqualTo(XAException.XA_RBCOMMFAIL);
@@ -172,7 +174,7 @@ final class TransactionAtomicityFilterTest extends XaBrokerCase {
     broker.getSystemUsage().setSendFailIfNoSpace(true);
     resource.start(xid(1), XAResource.TMNOFLAGS);
     try (MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE))) {
-      assertThat(text(consumer)).isEqualTo("first");
+      assertThat(nextText(consumer)).isEqualTo("first");
       memory.increaseUsage(memory.getLimit());
       send(session, "refused");
       resource.end(xid(1), XAResource.TMSUCCESS);
@@ -196,9 +198,5 @@ final class TransactionAtomicityFilterTest extends XaBrokerCase {
     large.setTransactionId(transaction);
     large.setResponseRequired(false);
     return large;
-  }
-
-  private static String text(MessageConsumer consumer) throws JMSException {
-    return ((TextMessage) consumer.receive(60_000)).getText();
   }
 }

@@ -1,5 +1,8 @@
 package io.levee.activemq.transaction;
 
+import static io.levee.Branches.xid;
+import static io.levee.Jms.nextText;
+import static io.levee.Jms.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -10,7 +13,6 @@ import jakarta.jms.Connection;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,13 +110,10 @@ final class XaBrokerTest extends XaBrokerCase {
 
   @Test
   void anOperatorRollsBackABranchOfBeforeTheStartAndItsMessagesAreDelivered() throws Exception {
-    try (Connection direct = new ActiveMQConnectionFactory(uri()).createConnection();
-        Session plain = direct.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
-      send(plain, "kept");
-    }
+    put("kept");
     resource.start(xid(1), XAResource.TMNOFLAGS);
     try (MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE))) {
-      assertThat(((TextMessage) consumer.receive(60_000)).getText()).isEqualTo("kept");
+      assertThat(nextText(consumer)).isEqualTo("kept");
       send(session, "never");
       resource.end(xid(1), XAResource.TMSUCCESS);
       resource.prepare(xid(1));

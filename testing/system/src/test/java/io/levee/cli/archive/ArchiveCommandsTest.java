@@ -1,5 +1,6 @@
 package io.levee.cli.archive;
 
+import static io.levee.Commands.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,5 +1,6 @@
 package io.levee.cli.archive;
 
+import static io.levee.Commands.isInstalled;
 import static io.levee.cli.archive.Archiving.archivingTo;
 import static io.levee.cli.archive.Archiving.awaitArchived;
 import static io.levee.cli.archive.Archiving.drain;
@@ -15,7 +16,6 @@ import io.levee.testkit.process.Launcher;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.Queue;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class ArchiveDocumentTest {
 
   private static final Path PAGE = Checkout.file("docs/operate/archive.md");
-  private static final Pattern BLOCK = Pattern.compile("(?s)```sh\\R(.*?)```");
 
   @TempDir private Path root;
 
@@ -73,7 +71,7 @@ final class ArchiveDocumentTest {
       awaitArchived(broker);
 
       for (String line :
-          BLOCK.matcher(page).results().flatMap(block -> block.group(1).strip().lines()).toList()) {
+          Checkout.blocks(page, "sh").stream().flatMap(block -> block.strip().lines()).toList()) {
         run(line.strip());
       }
 
@@ -124,10 +122,5 @@ final class ArchiveDocumentTest {
     } else { // rclone only repeats the copy that rsync has made
       assumeTrue(program.equals("rclone"), program + " is not installed");
     }
-  }
-
-  private static boolean isInstalled(String program) {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }
 }

@@ -1,11 +1,12 @@
 package io.levee.cli.archive;
 
+import static io.levee.Commands.exitWith;
+import static io.levee.Commands.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.BranchStore;
-import io.levee.cli.Levee;
 import io.levee.cli.Levee.Result;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -93,20 +94,13 @@ abstract class ArchivedStoreCase {
     return Stream.concat(first, Stream.of(rest)).toArray();
   }
 
-  static Result succeed(Object... args) {
-    Result result = Levee.run(args);
-    assertThat(result.status()).as("%s", result).isZero();
-    return result;
-  }
-
   static JsonNode json(Object... args) throws IOException {
     return new ObjectMapper().readTree(succeed(line(Stream.of(args), "--json")).text());
   }
 
   /** Returns the one line of the error. */
   static String fail(int status, Object... args) {
-    Result result = Levee.run(args);
-    assertThat(result.status()).as("%s", result).isEqualTo(status);
+    Result result = exitWith(status, args);
     assertThat(result.out()).isEmpty();
     assertThat(result.err()).hasSize(1);
     return result.err().get(0);

@@ -1,5 +1,6 @@
 package io.levee.cli.archive;
 
+import static io.levee.Jms.textsOf;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
@@ -40,8 +41,7 @@ final class Archiving {
   /** Consumes all messages of a queue, and returns when the broker has stored that. */
   static List<Message> drain(TestBroker broker, String name) throws Exception {
     ActiveMQQueue queue = new ActiveMQQueue(name);
-    long count =
-        broker.service().getDestination(queue).getDestinationStatistics().getMessages().getCount();
+    long count = broker.size(queue);
     List<Message> messages = new ArrayList<>();
     try (Connection connection = broker.connect("");
         Session transacted = connection.createSession(Session.SESSION_TRANSACTED)) {
@@ -55,11 +55,7 @@ final class Archiving {
   }
 
   static List<String> drainTexts(TestBroker broker, String name) throws Exception {
-    List<String> texts = new ArrayList<>();
-    for (Message message : drain(broker, name)) {
-      texts.add(message.getBody(String.class));
-    }
-    return texts;
+    return textsOf(drain(broker, name));
   }
 
   /** The arguments of each command that an edit has printed, with its file in {@code directory}. */

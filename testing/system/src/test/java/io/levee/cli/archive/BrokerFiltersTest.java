@@ -1,17 +1,18 @@
 package io.levee.cli.archive;
 
+import static io.levee.Commands.succeed;
+import static io.levee.Jms.delayed;
 import static io.levee.cli.archive.ArchivedStoreCase.browse;
 import static io.levee.cli.archive.ArchivedStoreCase.json;
-import static io.levee.cli.archive.ArchivedStoreCase.succeed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.levee.BrokerSetups;
+import io.levee.Stomp;
 import io.levee.cli.Levee;
 import io.levee.cli.Main;
 import io.levee.cli.console.Exit;
-import io.levee.system.LoginBrokerService;
 import io.levee.system.Setups;
 import io.levee.system.TestBroker;
 import jakarta.jms.BytesMessage;
@@ -25,8 +26,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,18 +34,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQMapMessage;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQTextMessage;
-import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.activemq.util.ByteSequence;
 import org.apache.activemq.util.MarshallingSupport;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.fusesource.mqtt.client.BlockingConnection;
 import org.fusesource.mqtt.client.MQTT;
 import org.fusesource.mqtt.client.QoS;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,7 +60,7 @@ final class BrokerFiltersTest {
 
   @TempDir private static Path root;
   private static Path data;
-  private static TestBroker broker;
+  @AutoClose private static TestBroker broker;
   private static Session session;
 
   /** Fails the command if it is ever deserialized. */
@@ -99,15 +96,6 @@ final class BrokerFiltersTest {
             .start();
     Archiving.awaitArchived(broker);
     session = broker.connect("jms.clientID=app").createSession();
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
-  }
-
-  private static int port(String connector) throws Exception {
-    return broker.service().getConnectorByName(connector).getConnectUri().getPort();
   }
 
   private static void send(Session through, String queue, Message message) throws JMSException {
@@ -158,7 +146,8 @@ final class BrokerFiltersTest {
     try (Connection connection =
         kind.startsWith("p")
             ? broker.connect("jms.useCompression=" + kind.equals("packed"))
-            : new JmsConnectionFactory("amqp://127.0.0.1:" + port(kind)).createConnection()) {
+            : new JmsConnectionFactory("amqp://127.0.0.1:" + broker.port(kind))
+                .createConnection()) {
       Session own = connection.createSession();
       for (String text : List.of(WANTED, OTHER)) {
         for (Message message : eachType(own, text)) {
@@ -189,14 +178,11 @@ final class BrokerFiltersTest {
   @Test
   void findsWhatStompAndMqttSentToALogTopic() throws Exception {
     MQTT settings = new MQTT();
-    settings.setHost("127.0.0.1", port("mqtt"));
+    settings.setHost("127.0.0.1", broker.port("mqtt"));
     settings.setKeepAlive((short) 0);
     BlockingConnection mqtt = settings.blockingConnection();
     mqtt.connect();
-    StompConnection stomp = new StompConnection();
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port("stomp"))) {
-      stomp.open(socket);
-      stomp.connect(LoginBrokerService.USER, LoginBrokerService.PASSWORD);
+    try (Stomp stomp = new Stomp(broker.port("stomp"))) {
       for (String text : List.of(OTHER, WANTED)) {
         mqtt.publish("logged", text.getBytes(UTF_8), QoS.AT_LEAST_ONCE, false);
         stomp.sendFrame(
@@ -345,7 +331,7 @@ final class BrokerFiltersTest {
   @Test
   void browseShowsTheBodyOfAnAmqpMessage() throws Exception {
     try (Connection connection =
-        new JmsConnectionFactory("amqp://127.0.0.1:" + port("amqp")).createConnection()) {
+        new JmsConnectionFactory("amqp://127.0.0.1:" + broker.port("amqp")).createConnection()) {
       Session own = connection.createSession();
       BytesMessage bytes = own.createBytesMessage();
       bytes.writeBytes(new byte[] {1, 2});
@@ -360,9 +346,7 @@ final class BrokerFiltersTest {
   }
 
   private static void schedule(String destination, String text) throws JMSException {
-    Message message = session.createTextMessage(text);
-    message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 86_400_000);
-    send(session, destination, message);
+    send(session, destination, delayed(session, text, 86_400_000));
   }
 
   @Test

@@ -1,12 +1,13 @@
 package io.levee.cli.archive;
 
-import static io.levee.cli.archive.ArchivedStoreCase.succeed;
+import static io.levee.Commands.succeed;
 import static io.levee.cli.archive.Archiving.archivingTo;
 import static io.levee.cli.archive.Archiving.awaitArchived;
 import static io.levee.cli.archive.Archiving.drainTexts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Commands;
 import io.levee.cli.Levee;
 import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
@@ -62,7 +63,7 @@ final class CopiesInExportsTest {
 
       Levee.Result purge = succeed("purge", data(), DLQ, "--online", "--yes");
       if (way.equals("resend")) {
-        Archiving.undoCommands(purge, root).forEach(ArchivedStoreCase::succeed);
+        Archiving.undoCommands(purge, root).forEach(Commands::succeed);
       }
     }
     if (way.equals("import")) {

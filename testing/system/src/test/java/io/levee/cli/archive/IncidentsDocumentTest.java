@@ -1,5 +1,6 @@
 package io.levee.cli.archive;
 
+import static io.levee.Jms.delayed;
 import static io.levee.cli.archive.Archiving.archivingTo;
 import static io.levee.cli.archive.Archiving.awaitArchived;
 import static java.util.stream.Collectors.joining;
@@ -9,7 +10,6 @@ import io.levee.Checkout;
 import io.levee.cli.Levee;
 import io.levee.system.TestBroker;
 import jakarta.jms.JMSException;
-import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.io.IOException;
@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class IncidentsDocumentTest {
 
   private static final ActiveMQQueue ORDERS = new ActiveMQQueue("orders");
-  private static final Pattern BLOCK = Pattern.compile("(?s)```console\\R(.*?)```");
 
   @TempDir private Path root;
 
@@ -73,11 +71,7 @@ final class IncidentsDocumentTest {
   }
 
   private static void send(Session session, String text, long delay) throws JMSException {
-    Message message = session.createTextMessage(text);
-    if (delay > 0) {
-      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, delay);
-    }
-    session.createProducer(ORDERS).send(message);
+    session.createProducer(ORDERS).send(delayed(session, text, delay));
   }
 
   private void run(String heading) throws IOException {
@@ -86,10 +80,8 @@ final class IncidentsDocumentTest {
             .split("## " + heading + "\\R", 2)[1]
             .split("\\R## ", 2)[0];
     List<String> examples =
-        BLOCK
-            .matcher(section)
-            .results()
-            .flatMap(block -> Stream.of(block.group(1).split("(?m)^\\$ levee ")).skip(1))
+        Checkout.blocks(section, "console").stream()
+            .flatMap(block -> Stream.of(block.split("(?m)^\\$ levee ")).skip(1))
             .toList();
     assertThat(examples).as(heading).isNotEmpty();
     for (String example : examples) {

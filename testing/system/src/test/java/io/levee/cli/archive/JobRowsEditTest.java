@@ -1,11 +1,12 @@
 package io.levee.cli.archive;
 
+import static io.levee.Commands.succeed;
 import static io.levee.cli.archive.ArchivedStoreCase.line;
-import static io.levee.cli.archive.ArchivedStoreCase.succeed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Commands;
 import io.levee.cli.Levee.Result;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -209,7 +210,7 @@ final class JobRowsEditTest {
     assertThat(store().awaitArchived(Duration.ofMinutes(1))).isTrue();
     service.close();
 
-    undos.forEach(undo -> undo.forEach(ArchivedStoreCase::succeed));
+    undos.forEach(undo -> undo.forEach(Commands::succeed));
 
     start();
     listeners().start();

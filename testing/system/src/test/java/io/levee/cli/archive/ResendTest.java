@@ -1,5 +1,6 @@
 package io.levee.cli.archive;
 
+import static io.levee.Commands.succeed;
 import static io.levee.cli.archive.Archiving.archivingTo;
 import static io.levee.cli.archive.Archiving.awaitArchived;
 import static io.levee.cli.archive.Archiving.drain;
@@ -10,10 +11,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.levee.activemq.TopicLogPlugin;
-import io.levee.activemq.TopicLogPolicy;
+import io.levee.BrokerSetups;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
+import io.levee.system.Setups;
 import io.levee.system.TestBroker;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
@@ -46,7 +47,7 @@ import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.util.ByteSequence;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ final class ResendTest {
   private static final ActiveMQTopic EVENTS = new ActiveMQTopic("events");
 
   @TempDir private Path root;
-  private TestBroker broker;
+  @AutoClose private TestBroker broker;
   private Session appSession;
   private volatile String refusedCorrelationId = "";
   private volatile long sendsBlockedUntil;
@@ -94,24 +95,14 @@ final class ResendTest {
                 super.addConnection(context, info);
               }
             };
-    TopicLogPolicy logged = new TopicLogPolicy();
-    logged.setTopic("news");
-    TopicLogPlugin log = new TopicLogPlugin();
-    log.setPolicies(List.of(logged));
     broker =
         archivingTo(root.resolve("archive"), root.resolve("levee"))
-            .with(service -> {
-              service.setSchedulerSupport(true);
-              service.setPlugins(new BrokerPlugin[] {log, guard});
-            })
+            .with(Setups.SCHEDULER)
+            .with(BrokerSetups.logTopic("news"))
+            .with(service -> Setups.addPlugin(service, guard))
             .start();
     appSession = broker.connect("jms.clientID=app").createSession();
     awaitArchived(broker);
-  }
-
-  @AfterEach
-  void stop() {
-    broker.close();
   }
 
   private Levee.Result resend(Object file, Object... options) {
@@ -128,8 +119,7 @@ final class ResendTest {
   private Path export(String destination) {
     awaitArchived(broker);
     Path file = root.resolve("export.jsonl");
-    ArchivedStoreCase.succeed(
-        "export", root.resolve("archive"), file, "--destination", destination);
+    succeed("export", root.resolve("archive"), file, "--destination", destination);
     return file;
   }
 
@@ -293,7 +283,7 @@ final class ResendTest {
     Object[] elsewhere = {"resend", file, "--queue", "other", "--url", broker.url()};
 
     assertThat(resend(file).status()).isZero();
-    assertThat(Levee.run(elsewhere).status()).isZero();
+    succeed(elsewhere);
 
     assertThat(resend(file).err()).singleElement().asString().contains("already sent", "--again");
     assertThat(Levee.run(elsewhere).status()).isEqualTo(Exit.FAILED);
@@ -317,10 +307,7 @@ final class ResendTest {
           .contains("another --url", "--from-line 101.", "--from-line 1.");
       assertThat(drain(other, "q")).isEmpty();
 
-      assertThat(
-              Levee.run("resend", file, "--queue", "q", "--url", other.url(), "--from-line", 1)
-                  .status())
-          .isZero();
+      succeed("resend", file, "--queue", "q", "--url", other.url(), "--from-line", 1);
       assertThat(drain(other, "q")).hasSize(102);
     }
     assertThat(resend(file, "--from-line", 1).status()).isZero();
@@ -331,10 +318,7 @@ final class ResendTest {
   @Test
   void aCompleteRunWithAnotherUrlIsNotCalledSent() throws Exception {
     Path file = write("{'destination':'a','body':'x'}");
-    assertThat(
-            Levee.run("resend", file, "--queue", "q", "--url", "failover:(" + broker.url() + ")")
-                .status())
-        .isZero();
+    succeed("resend", file, "--queue", "q", "--url", "failover:(" + broker.url() + ")");
 
     assertThat(resend(file).err())
         .singleElement()
@@ -479,7 +463,7 @@ final class ResendTest {
     Path file = write("{'destination': 'q', 'body': 'x'}");
     String address = broker.url().replace("tcp://", "");
 
-    ArchivedStoreCase.succeed("resend", file, "--queue", "q", "--url", address);
+    succeed("resend", file, "--queue", "q", "--url", address);
 
     assertThat(drainTexts(broker, "q")).containsExactly("x");
   }

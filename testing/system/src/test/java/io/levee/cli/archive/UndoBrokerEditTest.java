@@ -1,12 +1,15 @@
 package io.levee.cli.archive;
 
-import static io.levee.cli.archive.ArchivedStoreCase.succeed;
+import static io.levee.Commands.succeed;
+import static io.levee.Jms.intsOf;
 import static io.levee.cli.archive.Archiving.archivingTo;
 import static io.levee.cli.archive.Archiving.awaitArchived;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
+import io.levee.Commands;
+import io.levee.Jms;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.system.TestBroker;
@@ -19,7 +22,6 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -76,15 +78,6 @@ final class UndoBrokerEditTest {
     session.commit();
   }
 
-  private static long size(TestBroker broker) throws Exception {
-    return broker
-        .service()
-        .getDestination(ORDERS)
-        .getDestinationStatistics()
-        .getMessages()
-        .getCount();
-  }
-
   private void consume(TestBroker broker, int mode, int prefetch) throws JMSException {
     Session session = broker.connect("jms.prefetchPolicy.all=" + prefetch).createSession(mode);
     session
@@ -126,9 +119,9 @@ final class UndoBrokerEditTest {
         List<Object[]> undo = Archiving.undoCommands(result, root);
         assertThat(undo).as("%s", result).hasSize(2);
         assertThat(undo.get(1)).contains("--url");
-        undo.forEach(ArchivedStoreCase::succeed);
+        undo.forEach(Commands::succeed);
 
-        await().until(() -> size(broker) == 0 && processed.size() >= MESSAGES);
+        await().until(() -> broker.size(ORDERS) == 0 && processed.size() >= MESSAGES);
         assertThat(processed.stream().sorted().toList())
             .as("%s", result)
             .isEqualTo(IntStream.range(0, MESSAGES).boxed().toList());
@@ -172,7 +165,7 @@ final class UndoBrokerEditTest {
 
       assertThat(result.text()).contains("Deleted 1,005 ").doesNotContain("Left");
       assertThat(result.status()).isZero();
-      assertThat(size(broker)).isZero();
+      assertThat(broker.size(ORDERS)).isZero();
       working.close();
       assertThat(ArchivedStoreCase.browse(root.resolve("data"), "orders")).isEmpty();
       await().until(() -> broker.service().getDestination(ORDERS).getMemoryUsage().getUsage() == 0);
@@ -191,7 +184,7 @@ final class UndoBrokerEditTest {
                 undo.get(0)[undo.get(0).length - 1]);
         assertThat(byRange.text()).contains("3 messages");
         assertThat(byRange.err()).anyMatch(line -> line.contains("--edit d"));
-        undo.forEach(ArchivedStoreCase::succeed);
+        undo.forEach(Commands::succeed);
         assertThat(Levee.run(undo.get(0)).status()).as("a second run").isEqualTo(Exit.FAILED);
         assertThat(ArchivedStoreCase.fail(Exit.FAILED, undo.get(1))).contains("was already sent");
         assertThat(drain(broker)).containsExactly(2, 3, 4);
@@ -205,11 +198,7 @@ final class UndoBrokerEditTest {
   }
 
   private static List<Integer> drain(TestBroker broker) throws Exception {
-    List<Integer> numbers = new ArrayList<>();
-    for (Message message : Archiving.drain(broker, "orders")) {
-      numbers.add(message.getIntProperty("n"));
-    }
-    return numbers;
+    return intsOf("n", Archiving.drain(broker, "orders"));
   }
 
   @Test
@@ -230,9 +219,9 @@ final class UndoBrokerEditTest {
       send(session, 3, DeliveryMode.PERSISTENT);
 
       Levee.Result purge = succeed("purge", leader.directory(), "orders", "--online", "--yes");
-      assertThat(size(leader)).isZero();
+      assertThat(leader.size(ORDERS)).isZero();
       assertThat(purge.text()).contains("--url tcp://");
-      Archiving.undoCommands(purge, root).forEach(ArchivedStoreCase::succeed);
+      Archiving.undoCommands(purge, root).forEach(Commands::succeed);
       assertThat(drain(leader)).containsExactly(0, 1, 2);
       assertThat(
               succeed("purge", leader.directory(), "scheduler://JMS", "--online", "--yes").text())
@@ -268,7 +257,7 @@ final class UndoBrokerEditTest {
       awaitArchived(broker);
     }
 
-    undo.forEach(ArchivedStoreCase::succeed);
+    undo.forEach(Commands::succeed);
 
     try (TestBroker broker = broker().start()) {
       Session session = broker.connect("").createSession();
@@ -299,7 +288,7 @@ final class UndoBrokerEditTest {
     assertThat(purge.status()).isEqualTo(Exit.BAD);
     assertThat(purge.text()).contains("only the other subscriptions lost it");
 
-    Archiving.undoCommands(purge, root).forEach(ArchivedStoreCase::succeed);
+    Archiving.undoCommands(purge, root).forEach(Commands::succeed);
 
     try (TestBroker broker = broker().start()) {
       assertThat(receive(broker, "offline", 1)).containsExactly("event");
@@ -310,16 +299,12 @@ final class UndoBrokerEditTest {
 
   private static List<String> receive(TestBroker broker, String client, int count)
       throws JMSException {
-    List<String> texts = new ArrayList<>();
     try (Connection connection = broker.connect("jms.clientID=" + client)) {
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
-      MessageConsumer subscriber = session.createDurableSubscriber(EVENTS, "all");
-      while (texts.size() < count) {
-        texts.add(subscriber.receive(60_000).getBody(String.class));
-      }
+      List<String> texts = Jms.receive(session.createDurableSubscriber(EVENTS, "all"), count);
       session.commit();
+      return texts;
     }
-    return texts;
   }
 
   @Test

@@ -1,13 +1,14 @@
 package io.levee.cli.browse;
 
+import static io.levee.BrokerSetups.logPolicy;
+import static io.levee.BrokerSetups.logTopics;
+import static io.levee.Jms.delayed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.BrokerSetups;
-import io.levee.activemq.TopicLogPlugin;
-import io.levee.activemq.TopicLogPolicy;
 import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
@@ -30,8 +31,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.activemq.ScheduledMessage;
-import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,9 +68,9 @@ final class BrowseJmsTest {
       Session session = broker.connect("jms.clientID=app").createSession();
       sendEachType(session, "plain");
       publish(session);
-      Message later = session.createTextMessage("later");
-      later.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 86_400_000);
-      session.createProducer(session.createQueue("plain")).send(later);
+      session
+          .createProducer(session.createQueue("plain"))
+          .send(delayed(session, "later", 86_400_000));
       sendLargeTransaction(broker.connect("").createSession(Session.SESSION_TRANSACTED));
     }
     files = FileTree.state(directory);
@@ -83,11 +82,7 @@ final class BrowseJmsTest {
   }
 
   private static void configure(BrokerService broker) {
-    TopicLogPolicy policy = new TopicLogPolicy();
-    policy.setTopic("logged");
-    TopicLogPlugin plugin = new TopicLogPlugin();
-    plugin.setPolicies(List.of(policy));
-    broker.setPlugins(new BrokerPlugin[] {plugin});
+    logTopics(broker, logPolicy("logged"));
     broker.setSchedulerSupport(true);
   }
 

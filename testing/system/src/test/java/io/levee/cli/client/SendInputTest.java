@@ -1,5 +1,6 @@
 package io.levee.cli.client;
 
+import static io.levee.Jms.started;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +26,7 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ final class SendInputTest {
   private static final byte[] NOT_UTF_8 = {'o', 'k', '\n', (byte) 0xff, 0, '\n'};
 
   @TempDir private static Path directory;
-  private static TestBroker broker;
+  @AutoClose private static TestBroker broker;
   private static String url;
 
   private final String queue = UUID.randomUUID().toString();
@@ -49,11 +50,6 @@ final class SendInputTest {
   static void startBroker() throws Exception {
     broker = TestBroker.levee(directory).start();
     url = broker.url();
-  }
-
-  @AfterAll
-  static void stopBroker() throws Exception {
-    broker.stop();
   }
 
   @Test
@@ -158,8 +154,7 @@ final class SendInputTest {
 
   private <T> List<T> stored(Class<T> bodyType) throws JMSException {
     List<T> bodies = new ArrayList<>();
-    try (Connection connection = Target.confirmed(url).createConnection()) {
-      connection.start();
+    try (Connection connection = started(Target.confirmed(url).createConnection())) {
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       QueueBrowser browser = session.createBrowser(session.createQueue(queue));
       for (Enumeration<?> messages = browser.getEnumeration(); messages.hasMoreElements(); ) {

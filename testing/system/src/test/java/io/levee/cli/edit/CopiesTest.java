@@ -1,7 +1,12 @@
 package io.levee.cli.edit;
 
+import static io.levee.BrokerSetups.compositeQueue;
+import static io.levee.BrokerSetups.setVirtual;
+import static io.levee.Jms.nextMessage;
+import static io.levee.Jms.started;
+import static io.levee.Tasks.until;
+import static io.levee.system.Setups.defaultPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
 import io.levee.activemq.destination.DestinationStore;
@@ -25,29 +30,21 @@ import jakarta.jms.Session;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
-import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.TopicSubscription;
-import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
-import org.apache.activemq.broker.region.virtual.VirtualDestination;
-import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
@@ -93,14 +90,11 @@ final class CopiesTest {
 
   private void start() throws Exception {
     stop();
-    CompositeQueue forwarding = new CompositeQueue();
-    forwarding.setName(FORWARDING.getPhysicalName());
-    forwarding.setForwardTo(List.of(BILLING, SHIPPING));
-    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
-    virtual.setVirtualDestinations(new VirtualDestination[] {forwarding, allVirtualTopics()});
+    CompositeQueue forwarding =
+        compositeQueue(FORWARDING.getPhysicalName(), List.of(BILLING, SHIPPING));
     broker =
         BrokerSetups.forCommands(Store.LEVEE, directory)
-            .with(it -> it.setDestinationInterceptors(new DestinationInterceptor[] {virtual}))
+            .with(it -> setVirtual(it, forwarding, allVirtualTopics()))
             .with(it -> it.setDestinations(new ActiveMQDestination[] {BILLING, SHIPPING}));
     setUps.forEach(broker::with);
     broker.start();
@@ -289,11 +283,7 @@ final class CopiesTest {
     Bytes failing = JmsSubscriptions.name("app", "failing");
     MessageCopies.retryLater(retry, new Origin(EVENTS, Optional.of(failing)));
     store(EVENTS, retry);
-    PolicyEntry policy = new PolicyEntry();
-    policy.setExpireMessagesPeriod(50);
-    PolicyMap policies = new PolicyMap();
-    policies.setDefaultEntry(policy);
-    setUps.add(service -> service.setDestinationPolicy(policies));
+    setUps.add(service -> defaultPolicy(service).setExpireMessagesPeriod(50));
     start();
 
     until(() -> pending("failing") == 0);
@@ -427,7 +417,7 @@ final class CopiesTest {
     assertThat(ids(DLQ)).isEqualTo(copies.subList(0, 4));
 
     StompConnection stomp = new StompConnection();
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port("stomp"))) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.port("stomp"))) {
       stomp.open(socket);
       stomp.connect("", "");
       stomp.subscribe("/queue/ActiveMQ.DLQ", "client-individual");
@@ -438,7 +428,7 @@ final class CopiesTest {
     }
     until(() -> region(DLQ).getConsumers().isEmpty());
     try (Connection amqp =
-        new JmsConnectionFactory("amqp://127.0.0.1:" + port("amqp")).createConnection()) {
+        new JmsConnectionFactory("amqp://127.0.0.1:" + broker.port("amqp")).createConnection()) {
       amqp.start();
       Session own = amqp.createSession(true, 0);
       MessageConsumer consumer = own.createConsumer(own.createQueue("ActiveMQ.DLQ"));
@@ -489,15 +479,7 @@ final class CopiesTest {
   }
 
   private static Connection failover(String url) throws JMSException {
-    Connection client =
-        new ActiveMQConnectionFactory("failover:(" + url + ")?maxReconnectDelay=100")
-            .createConnection();
-    client.start();
-    return client;
-  }
-
-  private int port(String connector) throws Exception {
-    return broker.service().getConnectorByName(connector).getConnectUri().getPort();
+    return started("failover:(" + url + ")?maxReconnectDelay=100");
   }
 
   private String send(ActiveMQDestination destination) throws JMSException {
@@ -527,8 +509,7 @@ final class CopiesTest {
     List<String> ids = new ArrayList<>();
     try (consumer) {
       while (ids.size() < count) {
-        Message message = consumer.receive(WAIT_MILLIS);
-        assertThat(message).as("after %s", ids).isNotNull();
+        Message message = nextMessage(consumer);
         ids.add(message.getJMSMessageID());
         if (commit) {
           session.commit();
@@ -636,12 +617,5 @@ final class CopiesTest {
 
   private ConnectionContext admin() throws Exception {
     return broker.service().getAdminConnectionContext();
-  }
-
-  private static void until(Callable<Boolean> condition) {
-    await()
-        .pollInterval(Duration.ofMillis(10))
-        .atMost(Duration.ofMillis(WAIT_MILLIS))
-        .until(condition);
   }
 }

@@ -1,8 +1,12 @@
 package io.levee.cli.edit;
 
+import static io.levee.Branches.prepareBranch;
+import static io.levee.Branches.xid;
+import static io.levee.Commands.exitWith;
+import static io.levee.Jms.receiveMessages;
+import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
 import io.levee.cli.Levee;
@@ -22,10 +26,8 @@ import jakarta.jms.XASession;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,6 +35,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.TransportConnector;
@@ -41,7 +44,6 @@ import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.store.TopicMessageStore;
 import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -161,9 +163,7 @@ final class DispatchedEditTest {
         (XAConnection) connect(new ActiveMQXAConnectionFactory(broker.url()), "worker");
     XASession work = worker.createXASession();
     XAResource resource = work.getXAResource();
-    XATransactionId xid = new XATransactionId();
-    xid.setGlobalTransactionId(new byte[] {1});
-    xid.setBranchQualifier(new byte[] {1});
+    Xid xid = xid(1);
     resource.start(xid, XAResource.TMNOFLAGS);
     assertThat(number(work.createConsumer(ORDERS).receive(WAIT_MILLIS))).isZero();
     resource.end(xid, XAResource.TMSUCCESS);
@@ -174,7 +174,7 @@ final class DispatchedEditTest {
           .contains("Moved 0 ", "in-doubt XA branch")
           .doesNotContain("Disconnected");
       resource.commit(xid, false);
-      assertThat(List.of(size(ORDERS), size(PARKED))).containsExactly(COUNT - 1L, 0L);
+      assertThat(List.of(broker.size(ORDERS), broker.size(PARKED))).containsExactly(COUNT - 1L, 0L);
     } else {
       assertThat(edit(PARK + ",--dispatched,--yes", Exit.DONE)).contains("Moved 1 ");
       assertThatThrownBy(() -> resource.prepare(xid)).isInstanceOf(XAException.class);
@@ -199,7 +199,8 @@ final class DispatchedEditTest {
     until(() -> committed.size() == COUNT - 1);
     // During a redelivery, the client itself can reorder what it has prefetched.
     assertThat(committed).containsExactlyInAnyOrderElementsOf(others());
-    assertThat(List.of(size(ORDERS), size(PARKED), deadLetters())).containsExactly(0L, 1L, 0L);
+    assertThat(List.of(broker.size(ORDERS), broker.size(PARKED), deadLetters()))
+        .containsExactly(0L, 1L, 0L);
   }
 
   @Test
@@ -271,13 +272,11 @@ final class DispatchedEditTest {
             .createXASession();
     MessageConsumer consumer = work.createDurableSubscriber(EVENTS, "audit");
     send(EVENTS);
-    XATransactionId xid = new XATransactionId();
-    xid.setGlobalTransactionId(new byte[] {1});
-    xid.setBranchQualifier(new byte[] {1});
-    work.getXAResource().start(xid, XAResource.TMNOFLAGS);
-    assertThat(number(consumer.receive(WAIT_MILLIS))).isZero();
-    work.getXAResource().end(xid, XAResource.TMSUCCESS);
-    work.getXAResource().prepare(xid);
+    Xid xid = xid(1);
+    prepareBranch(
+        work.getXAResource(),
+        xid,
+        () -> assertThat(number(consumer.receive(WAIT_MILLIS))).isZero());
 
     assertThat(
             edit(
@@ -290,7 +289,7 @@ final class DispatchedEditTest {
       assertThat(number(parked.receive(WAIT_MILLIS))).isEqualTo(expected);
     }
     session.commit();
-    assertThat(size(PARKED)).isZero();
+    assertThat(broker.size(PARKED)).isZero();
   }
 
   private ConnectionFactory direct() {
@@ -298,16 +297,13 @@ final class DispatchedEditTest {
   }
 
   private List<Message> drain(String client, int count) throws JMSException {
-    List<Message> received = new ArrayList<>();
     try (Connection connection = connect(direct(), client)) {
       Session work = connection.createSession(Session.SESSION_TRANSACTED);
-      MessageConsumer consumer = work.createDurableSubscriber(EVENTS, "audit");
-      while (received.size() < count) {
-        received.add(consumer.receive(WAIT_MILLIS));
-      }
+      List<Message> received =
+          receiveMessages(work.createDurableSubscriber(EVENTS, "audit"), count);
       work.commit();
+      return received;
     }
-    return received;
   }
 
   /** What waits for the worker and for the other subscriber, and what is parked. */
@@ -317,7 +313,7 @@ final class DispatchedEditTest {
     return List.of(
         topic.getMessageCount("worker", "audit"),
         topic.getMessageCount("other", "audit"),
-        (int) size(PARKED));
+        (int) broker.size(PARKED));
   }
 
   private void restart() throws Exception {
@@ -363,13 +359,13 @@ final class DispatchedEditTest {
     container.start();
     until(() -> statistics(ORDERS).getConsumers().getCount() == 2);
     send(ORDERS);
-    until(() -> attempts.get() == 1 && size(ORDERS) == COUNT / 2);
+    until(() -> attempts.get() == 1 && broker.size(ORDERS) == COUNT / 2);
 
     assertThat(edit(PARK + ",--dispatched,--yes", Exit.DONE)).contains("Moved 1 ");
 
-    until(() -> size(ORDERS) == 0);
+    until(() -> broker.size(ORDERS) == 0);
     assertThat(committed).containsExactlyInAnyOrderElementsOf(others());
-    assertThat(List.of(size(PARKED), deadLetters(), attempts.longValue()))
+    assertThat(List.of(broker.size(PARKED), deadLetters(), attempts.longValue()))
         .containsExactly(1L, 0L, 1L);
   }
 
@@ -404,7 +400,7 @@ final class DispatchedEditTest {
   }
 
   private void assertOnlyTheFirstIsParked() throws Exception {
-    assertThat(List.of(size(ORDERS), size(PARKED))).containsExactly(COUNT - 1L, 1L);
+    assertThat(List.of(broker.size(ORDERS), broker.size(PARKED))).containsExactly(COUNT - 1L, 1L);
     MessageConsumer next = session.createConsumer(ORDERS);
     for (int expected : others()) {
       Message message = next.receive(WAIT_MILLIS);
@@ -413,7 +409,7 @@ final class DispatchedEditTest {
     }
     assertThat(number(session.createConsumer(PARKED).receive(WAIT_MILLIS))).isZero();
     session.commit();
-    assertThat(List.of(size(ORDERS), deadLetters())).containsOnly(0L);
+    assertThat(List.of(broker.size(ORDERS), deadLetters())).containsOnly(0L);
   }
 
   private static List<Integer> others() {
@@ -460,19 +456,8 @@ final class DispatchedEditTest {
     return broker.service().getDestination(name).getDestinationStatistics();
   }
 
-  private long size(ActiveMQQueue queue) throws Exception {
-    return statistics(queue).getMessages().getCount();
-  }
-
   private long deadLetters() throws Exception {
-    return size(new ActiveMQQueue("ActiveMQ.DLQ"));
-  }
-
-  private static void until(Callable<Boolean> condition) {
-    await()
-        .atMost(Duration.ofMillis(WAIT_MILLIS))
-        .pollInterval(Duration.ofMillis(5))
-        .until(condition);
+    return broker.size(new ActiveMQQueue("ActiveMQ.DLQ"));
   }
 
   /** The words of {@code command} are separated by commas, and DIR follows the first. */
@@ -487,8 +472,6 @@ final class DispatchedEditTest {
   }
 
   private String edit(String command, int status) {
-    Levee.Result result = Levee.run(arguments(command));
-    assertThat(result.status()).as("%s: %s", command, result).isEqualTo(status);
-    return result.text();
+    return exitWith(status, arguments(command)).text();
   }
 }

@@ -1,5 +1,7 @@
 package io.levee.cli.edit;
 
+import static io.levee.BrokerSetups.policyOf;
+import static io.levee.Commands.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,8 +26,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTextMessage;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -117,9 +117,7 @@ final class JmxParityTest {
   }
 
   private static void edit(Object... arguments) {
-    Levee.Result result =
-        Levee.run(Stream.concat(Stream.of(arguments), Stream.of("--yes")).toArray());
-    assertThat(result.status()).as("%s", result).isEqualTo(Exit.DONE);
+    succeed(Stream.concat(Stream.of(arguments), Stream.of("--yes")).toArray());
   }
 
   private static TestBroker start(Path directory, Store store) throws Exception {
@@ -127,14 +125,10 @@ final class JmxParityTest {
   }
 
   private static TestBroker start(Path directory, Store store, boolean scheduler) throws Exception {
-    PolicyEntry prioritized = new PolicyEntry();
-    prioritized.setQueue("orders");
-    prioritized.setPrioritizedMessages(true);
-    PolicyMap policies = new PolicyMap();
-    policies.setPolicyEntries(List.of(prioritized));
+
     return BrokerSetups.forCommands(store, directory)
         .with(broker -> {
-          broker.setDestinationPolicy(policies);
+          policyOf(broker, new ActiveMQQueue("orders")).setPrioritizedMessages(true);
           broker.setSchedulerSupport(scheduler);
           if (broker.getPersistenceAdapter() instanceof KahaDBPersistenceAdapter kahaDb) {
             kahaDb.setJournalMaxFileLength(4 << 20);
@@ -145,10 +139,6 @@ final class JmxParityTest {
 
   private static Queue queue(TestBroker broker, String name) throws Exception {
     return (Queue) broker.service().getDestination(new ActiveMQQueue(name));
-  }
-
-  private static long depth(TestBroker broker, String name) throws Exception {
-    return queue(broker, name).getDestinationStatistics().getMessages().getCount();
   }
 
   private static void fill(TestBroker broker) throws Exception {
@@ -163,7 +153,9 @@ final class JmxParityTest {
     session.commit();
     reject(session, subscriber);
     reject(session, session.createConsumer(session.createQueue("orders")));
-    await().pollInterval(Duration.ofMillis(10)).until(() -> depth(broker, DLQ) == 2);
+    await()
+        .pollInterval(Duration.ofMillis(10))
+        .until(() -> broker.size(new ActiveMQQueue(DLQ)) == 2);
 
     send(session, "orders", "waiting", "", 4);
     send(session, "fifo", "first", "", 4);
@@ -202,7 +194,7 @@ final class JmxParityTest {
     try (TestBroker broker = start(directory, store)) {
       Session session = broker.connect("jms.clientID=app").createSession();
       for (String name : QUEUES) {
-        long depth = depth(broker, name);
+        long depth = broker.size(new ActiveMQQueue(name));
         receive(name, depth, session.createConsumer(session.createQueue(name)), lines);
       }
       TopicMessageStore topic =

@@ -1,5 +1,10 @@
 package io.levee.cli.edit;
 
+import static io.levee.Branches.xid;
+import static io.levee.BrokerSetups.compositeQueue;
+import static io.levee.BrokerSetups.policyOf;
+import static io.levee.BrokerSetups.setVirtual;
+import static io.levee.Jms.nextMessage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
@@ -35,10 +40,10 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.BaseDestination;
-import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Topic;
@@ -47,11 +52,8 @@ import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
-import org.apache.activemq.broker.region.virtual.VirtualDestination;
-import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.apache.activemq.command.XATransactionId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -169,22 +171,11 @@ final class OnlineBrokerEditTest {
   }
 
   private static int next(MessageConsumer consumer) throws JMSException {
-    Message message = consumer.receive(WAIT_MILLIS);
-    assertThat(message).isNotNull();
-    return message.getIntProperty("n");
+    return nextMessage(consumer).getIntProperty("n");
   }
 
   private static List<Integer> numbers(IntPredicate wanted) {
     return IntStream.range(0, MESSAGES).filter(wanted).boxed().toList();
-  }
-
-  private long size(ActiveMQQueue queue) throws Exception {
-    return broker
-        .service()
-        .getDestination(queue)
-        .getDestinationStatistics()
-        .getMessages()
-        .getCount();
   }
 
   /** The words of {@code command} are separated by commas, and DIR follows the first. */
@@ -209,7 +200,7 @@ final class OnlineBrokerEditTest {
 
   private void assertNothingIsLeft() throws Exception {
     for (ActiveMQQueue queue : List.of(ORDERS, PARKED, DLQ)) {
-      assertThat(size(queue)).as("%s", queue).isZero();
+      assertThat(broker.size(queue)).as("%s", queue).isZero();
     }
     await().until(() -> broker.service().getSystemUsage().getMemoryUsage().getUsage() == 0);
     stop();
@@ -226,8 +217,8 @@ final class OnlineBrokerEditTest {
     assertThat(edit("move,orders,--to,parked,--selector,n % 5 = 1", Exit.DONE))
         .contains("Moved 180 ");
 
-    assertThat(size(ORDERS)).isEqualTo(540);
-    assertThat(size(PARKED)).isEqualTo(180);
+    assertThat(broker.size(ORDERS)).isEqualTo(540);
+    assertThat(broker.size(PARKED)).isEqualTo(180);
     assertThat(drain(PARKED)).containsExactlyInAnyOrderElementsOf(numbers(n -> n % 5 == 1));
     List<Integer> rest = drain(ORDERS);
     if (backlog == Backlog.PRIORITIZED) {
@@ -294,14 +285,9 @@ final class OnlineBrokerEditTest {
 
   @Test
   void aVirtualTargetForwardsNothing() throws Exception {
-    CompositeQueue composite = new CompositeQueue();
-    composite.setName(PARKED.getPhysicalName());
+    CompositeQueue composite = compositeQueue(PARKED.getPhysicalName(), List.of(ORDERS, DLQ));
     composite.setForwardOnly(false);
-    composite.setForwardTo(List.of(ORDERS, DLQ));
-    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
-    virtual.setVirtualDestinations(new VirtualDestination[] {composite});
-    setUps.add(
-        service -> service.setDestinationInterceptors(new DestinationInterceptor[] {virtual}));
+    setUps.add(service -> setVirtual(service, composite));
     start();
     send(ORDERS, 0, 2);
     session.createDurableSubscriber(EVENTS, "audit").close();
@@ -309,7 +295,8 @@ final class OnlineBrokerEditTest {
     edit("move,orders,--to,parked,--selector,n = 0", Exit.DONE);
     edit("move,orders,--to,topic://events,--all", Exit.DONE);
 
-    assertThat(List.of(size(ORDERS), size(PARKED), size(DLQ))).containsExactly(0L, 1L, 0L);
+    assertThat(List.of(broker.size(ORDERS), broker.size(PARKED), broker.size(DLQ)))
+        .containsExactly(0L, 1L, 0L);
     assertThat(next(session.createConsumer(PARKED))).isZero();
     assertThat(next(session.createDurableSubscriber(EVENTS, "audit"))).isOne();
   }
@@ -334,13 +321,9 @@ final class OnlineBrokerEditTest {
 
   @Test
   void aReturnedDeadLetterCanFailAgain() throws Exception {
-    PolicyEntry policy = new PolicyEntry();
     IndividualDeadLetterStrategy strategy = new IndividualDeadLetterStrategy();
     strategy.setQueuePrefix("dead.");
-    policy.setDeadLetterStrategy(strategy);
-    PolicyMap policies = new PolicyMap();
-    policies.put(ORDERS, policy);
-    setUps.add(service -> service.setDestinationPolicy(policies));
+    setUps.add(service -> policyOf(service, ORDERS).setDeadLetterStrategy(strategy));
     start();
     send(ORDERS, 0, 1);
     List<String> retry = List.of("dlq retry,dead.orders,--all");
@@ -350,7 +333,7 @@ final class OnlineBrokerEditTest {
       try (MessageConsumer consumer = session.createConsumer(ORDERS)) {
         assertThat(next(consumer)).isZero();
         session.rollback();
-        await().until(() -> size(ORDERS) == 0);
+        await().until(() -> broker.size(ORDERS) == 0);
       }
       for (String command : wayBack) {
         assertThat(edit(command, Exit.DONE)).contains(" 1 message from");
@@ -385,7 +368,7 @@ final class OnlineBrokerEditTest {
 
     assertThat(result.err()).contains("Would delete 901 messages from queue://orders.");
     assertThat(result.out()).containsExactly("Deleted 901 messages from queue://orders.");
-    assertThat(size(ORDERS)).isEqualTo(3);
+    assertThat(broker.size(ORDERS)).isEqualTo(3);
     try (MessageConsumer consumer = session.createConsumer(ORDERS)) {
       assertThat(List.of(next(consumer), next(consumer), next(consumer)))
           .containsExactlyInAnyOrder(2_000, 2_001, 2_002);
@@ -509,10 +492,7 @@ final class OnlineBrokerEditTest {
       connection.start();
       XASession xa = connection.createXASession();
       for (byte number = 1; number <= 2; number++) {
-        XATransactionId xid = new XATransactionId();
-        xid.setFormatId(7);
-        xid.setGlobalTransactionId(new byte[] {number});
-        xid.setBranchQualifier(new byte[] {1});
+        Xid xid = xid(number);
         xa.getXAResource().start(xid, XAResource.TMNOFLAGS);
         MessageConsumer consumer = xa.createConsumer(ORDERS);
         xa.createProducer(PARKED).send(consumer.receive(WAIT_MILLIS));

@@ -1,5 +1,6 @@
 package io.levee.cli.transfer;
 
+import static io.levee.Jms.receiveMessages;
 import static io.levee.cli.transfer.Transfers.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -109,7 +110,7 @@ final class BrokerRoundTripTest {
     List<String> pending = new ArrayList<>();
     try (Session session = broker.session()) {
       List<Message> messages =
-          TransferClient.receive(
+          receiveMessages(
               session.createDurableSubscriber(new ActiveMQTopic("events"), name), ids.size());
       for (int i = 0; i < ids.size(); i++) {
         if (chosen.test(i)) {
@@ -265,9 +266,7 @@ final class BrokerRoundTripTest {
             () -> TransferClient.onLevee(copy), () -> TransferClient.onKahaDb(back))) {
       try (TransferClient broker = start.call()) {
         assertThat(broker.queue("bulk")).map(RandomMessages::describe).isEqualTo(bulk);
-        assertThat(
-                TransferClient.receive(
-                    broker.session().createConsumer(new ActiveMQQueue("tick")), 3))
+        assertThat(receiveMessages(broker.session().createConsumer(new ActiveMQQueue("tick")), 3))
             .map(Message::getJMSMessageID)
             .doesNotHaveDuplicates();
       }

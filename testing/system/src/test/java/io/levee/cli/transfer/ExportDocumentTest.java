@@ -1,5 +1,6 @@
 package io.levee.cli.transfer;
 
+import static io.levee.Commands.isInstalled;
 import static io.levee.cli.transfer.Transfers.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.Tag;
@@ -29,8 +29,7 @@ final class ExportDocumentTest {
   @TempDir Path root;
 
   static boolean hasJq() {
-    return Stream.of(System.getenv("PATH").split(java.io.File.pathSeparator))
-        .anyMatch(path -> Files.isExecutable(Path.of(path, "jq")));
+    return isInstalled("jq");
   }
 
   static void shell(String command, Path directory) throws Exception {
@@ -38,11 +37,7 @@ final class ExportDocumentTest {
   }
 
   private static List<String> blocks(Path page, String language) throws IOException {
-    return Pattern.compile("```" + language + "\\R(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(page))
-        .results()
-        .map(block -> block.group(1))
-        .toList();
+    return Checkout.blocks(Files.readString(page), language);
   }
 
   /** Imports the page's records, then runs its blocks of commands that {@code chosen} accepts. */

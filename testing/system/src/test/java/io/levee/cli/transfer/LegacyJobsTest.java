@@ -1,5 +1,6 @@
 package io.levee.cli.transfer;
 
+import static io.levee.Jms.nextMessage;
 import static io.levee.cli.transfer.Transfers.records;
 import static io.levee.cli.transfer.Transfers.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,8 +60,7 @@ final class LegacyJobsTest {
     try (TestBroker broker = start(directory, kind)) {
       ((Queue) broker.service().getDestination(QUEUE)).purge();
       Session session = broker.connect("").createSession();
-      TextMessage fired = (TextMessage) session.createConsumer(QUEUE).receive(60_000);
-      assertThat(fired).as("the job's message").isNotNull();
+      TextMessage fired = (TextMessage) nextMessage(session.createConsumer(QUEUE));
       assertThat(fired.getText()).isEqualTo("renew");
     }
   }

@@ -1,5 +1,8 @@
 package io.levee.cli.transfer;
 
+import static io.levee.BrokerSetups.leveeIn;
+import static io.levee.Jms.delayed;
+import static io.levee.Jms.textsOf;
 import static io.levee.cli.transfer.Transfers.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,7 +20,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
@@ -48,13 +50,8 @@ final class RollBackDocumentTest {
 
   /** Runs the shell blocks of {@code text}, but does not stop or start a broker. */
   private void run(String text) throws Exception {
-    List<String> blocks =
-        Pattern.compile("(?s)```sh\n(.*?)```")
-            .matcher(text)
-            .results()
-            .map(block -> block.group(1).replace("bin/activemq stop", "").strip())
-            .toList();
-    for (String block : blocks) {
+    for (String printed : Checkout.blocks(text, "sh")) {
+      String block = printed.replace("bin/activemq stop", "").strip();
       if (block.startsWith("bin/levee ")) {
         succeed(
             Stream.of(block.split(" "))
@@ -84,27 +81,18 @@ final class RollBackDocumentTest {
 
   private static void send(TransferClient broker, String text, long delay) throws Exception {
     try (Session session = broker.session()) {
-      Message message = session.createTextMessage(text);
-      if (delay > 0) {
-        message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, delay);
-      }
-      session.createProducer(session.createQueue("orders")).send(message);
+      session.createProducer(session.createQueue("orders")).send(delayed(session, text, delay));
     }
   }
 
   private static List<String> orders(TransferClient broker) throws Exception {
-    List<String> texts = new ArrayList<>();
-    for (Message message : broker.queue("orders")) {
-      texts.add(message.getBody(String.class));
-    }
-    return texts;
+    return textsOf(broker.queue("orders"));
   }
 
   private LeveePersistenceAdapter migration(String source) {
     KahaDBPersistenceAdapter kahaDb = new KahaDBPersistenceAdapter();
     kahaDb.setDirectory(root.resolve("data/" + source).toFile());
-    LeveePersistenceAdapter levee = new LeveePersistenceAdapter();
-    levee.setDirectory(root.resolve("data/levee").toFile());
+    LeveePersistenceAdapter levee = leveeIn(root.resolve("data/levee"));
     levee.setDiskReserve("0");
     levee.setCopyFrom(kahaDb);
     return levee;

@@ -1,6 +1,9 @@
 package io.levee.cli.transfer;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.levee.BrokerSetups.leveeIn;
+import static io.levee.BrokerSetups.policyOf;
+import static io.levee.Jms.nextMessage;
+import static io.levee.Jms.receiveMessages;
 
 import io.levee.BrokerSetups;
 import io.levee.activemq.LeveePersistenceAdapter;
@@ -16,8 +19,6 @@ import java.util.List;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.store.PersistenceAdapter;
@@ -40,12 +41,8 @@ final class TransferClient implements AutoCloseable {
     service.setAdvisorySupport(false);
     service.setSchedulerSupport(true);
     service.setSchedulerDirectoryFile(scheduler.toFile());
-    PolicyEntry prioritized = new PolicyEntry();
-    prioritized.setPrioritizedMessages(true);
-    PolicyMap policies = new PolicyMap();
-    policies.put(new ActiveMQQueue(PRIORITIZED), prioritized);
-    policies.put(new ActiveMQTopic(PRIORITIZED), prioritized);
-    service.setDestinationPolicy(policies);
+    policyOf(service, new ActiveMQQueue(PRIORITIZED), new ActiveMQTopic(PRIORITIZED))
+        .setPrioritizedMessages(true);
     if (adapter instanceof LeveePersistenceAdapter) {
       BrokerSetups.logTopic(LOGGED).apply(service);
     }
@@ -85,8 +82,7 @@ final class TransferClient implements AutoCloseable {
   }
 
   private static LeveePersistenceAdapter levee(Path directory) {
-    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
-    adapter.setDirectory(directory.toFile());
+    LeveePersistenceAdapter adapter = leveeIn(directory);
     adapter.setDiskReserve("0");
     return adapter;
   }
@@ -101,7 +97,7 @@ final class TransferClient implements AutoCloseable {
     try (Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
       long count =
           service.getDestination(queue).getDestinationStatistics().getMessages().getCount();
-      return receive(session.createConsumer(queue), (int) count);
+      return receiveMessages(session.createConsumer(queue), (int) count);
     }
   }
 
@@ -115,25 +111,15 @@ final class TransferClient implements AutoCloseable {
       MessageConsumer consumer =
           session.createDurableSubscriber(new ActiveMQTopic(topic), name, selector, false);
       List<Message> messages = new ArrayList<>();
-      for (Message next = receive(consumer, 1).get(0);
+      for (Message next = nextMessage(consumer);
           !name.equals(next.getStringProperty("end"));
-          next = receive(consumer, 1).get(0)) {
+          next = nextMessage(consumer)) {
         if (!next.propertyExists("end")) {
           messages.add(next);
         }
       }
       return messages;
     }
-  }
-
-  static List<Message> receive(MessageConsumer consumer, int count) throws JMSException {
-    List<Message> messages = new ArrayList<>();
-    while (messages.size() < count) {
-      Message message = consumer.receive(60_000);
-      assertThat(message).as("message %d of %d", messages.size() + 1, count).isNotNull();
-      messages.add(message);
-    }
-    return messages;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.levee.cli.transfer;
 
+import static io.levee.Jms.nextMessage;
 import static io.levee.cli.transfer.Transfers.fail;
 import static io.levee.cli.transfer.Transfers.records;
 import static io.levee.cli.transfer.Transfers.succeed;
@@ -39,8 +40,7 @@ final class UnknownNoLocalBacklogTest {
         Session session = broker.session()) {
       MessageConsumer consumer =
           session.createDurableSubscriber(new ActiveMQTopic("prices"), "all", null, true);
-      assertThat(TransferClient.receive(consumer, 1).get(0).getBody(String.class))
-          .isEqualTo("backlog");
+      assertThat(nextMessage(consumer).getBody(String.class)).isEqualTo("backlog");
     }
   }
 

@@ -8,15 +8,23 @@ import org.apache.activemq.broker.scheduler.JobSchedulerStore;
 import org.apache.activemq.util.IOHelper;
 
 /**
- * Puts Levee into the brokers of ActiveMQ's own tests of scheduled messages. These take a
+ * Puts Levee into the brokers of ActiveMQ's own tests. Those of scheduled messages take a
  * persistent broker for one on KahaDB, and look into its files; so they are told that theirs is not
  * persistent, and it is made so here.
  */
-final class SchedulerBrokers {
+final class SuiteBrokers {
 
   private static final File DIRECTORY = new File("target/scheduler-on-levee");
 
-  private SchedulerBrokers() {}
+  private SuiteBrokers() {}
+
+  /** Makes the broker persistent, on Levee and without earlier messages. */
+  static BrokerService onEmptyLevee(BrokerService broker) throws IOException {
+    broker.setPersistent(true);
+    broker.setDeleteAllMessagesOnStartup(true);
+    broker.setPersistenceAdapter(new LeveePersistenceAdapter());
+    return broker;
+  }
 
   /** The same broker with its messages and jobs in Levee; those of before unless {@code delete}. */
   static BrokerService onLevee(BrokerService broker, boolean delete) throws IOException {
