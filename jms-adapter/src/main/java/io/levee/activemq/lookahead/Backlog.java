@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import org.apache.activemq.broker.region.IndirectMessageReference;
 import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.Subscription;
@@ -78,6 +79,8 @@ final class Backlog {
   Result take(StoredMessage entry, MessageId id, long bytes, long epoch, Subscription consumer)
       throws IOException {
     Position at = entry.position();
+    // An acknowledgement takes the consumer's lock before the cursor's.
+    boolean mayPassMark = !stored.hasSpace() && mayPassMark(queue, consumer);
     Lock lock = CursorMembers.cursorLock(queue);
     lock.lock();
     try {
@@ -89,7 +92,7 @@ final class Backlog {
       }
       Optional<MessageReference> buffered = CursorMembers.takeBuffered(stored, id);
       if (buffered.isEmpty()) {
-        return takeUnpaged(entry, bytes, consumer);
+        return takeUnpaged(entry, bytes, mayPassMark);
       }
       cursor.takeAhead(at);
       CursorMembers.recount(both);
@@ -99,7 +102,7 @@ final class Backlog {
     }
   }
 
-  private Result takeUnpaged(StoredMessage entry, long bytes, Subscription consumer)
+  private Result takeUnpaged(StoredMessage entry, long bytes, boolean mayPassMark)
       throws IOException {
     Position at = entry.position();
     boolean cached = stored.isCacheEnabled();
@@ -111,7 +114,7 @@ final class Backlog {
       boolean hasRoom =
           (stored.hasSpace() && memory.tryAcquire())
               || (!cached && evict(bytes))
-              || (mayPassMark(queue, consumer) && memory.tryAcquire());
+              || (mayPassMark && memory.tryAcquire());
       if (!hasRoom) {
         return Missed.NOT_YET;
       }
@@ -136,9 +139,16 @@ final class Backlog {
     MemoryUsage usage = queue.getMemoryUsage();
     return (info.getSelector() != null
             || info.getAssignedGroupCount(queue.getActiveMQDestination()) > 0)
-        && consumer.getInFlightMessageSize() < usage.getLimit() / 100 * BATCH_PERCENT
         && usage.getPercentUsage() < MAX_PERCENT
-        && (usage.getParent() == null || usage.getParent().getPercentUsage() < MAX_PERCENT);
+        && (usage.getParent() == null || usage.getParent().getPercentUsage() < MAX_PERCENT)
+        && heldBytes(consumer) < usage.getLimit() / 100 * BATCH_PERCENT;
+  }
+
+  /** ActiveMQ's own figure lacks the messages that still wait for the consumer's socket. */
+  private static long heldBytes(Subscription consumer) {
+    return PrivateMembers.withDispatched(
+        (PrefetchSubscription) consumer,
+        held -> held.stream().mapToLong(MessageReference::getSize).sum());
   }
 
   /** Pages in a new message that the cursor will never get. See {@link Shortcut#dispatch}. */

@@ -197,11 +197,14 @@ public final class Lookahead implements Shortcut {
       wake(); // ActiveMQ would wait for an acknowledgement, and a batch consumer for more messages
       return;
     }
-    List<Subscription> stuck =
-        withRoom.stream().filter(each -> Backlog.mayPassMark(queue, each)).toList();
     boolean filledByOthers =
         queue.getMemoryUsage().getUsage() > 0 && !cursor.getPersistent().hasSpace();
-    if (filledByOthers && !stuck.isEmpty() && !pause.isActive()) {
+    if (!filledByOthers || pause.isActive()) {
+      return;
+    }
+    List<Subscription> stuck =
+        withRoom.stream().filter(each -> Backlog.mayPassMark(queue, each)).toList();
+    if (!stuck.isEmpty()) {
       serve(stuck, cursor);
     }
   }

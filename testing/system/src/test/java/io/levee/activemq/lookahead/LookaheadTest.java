@@ -6,6 +6,7 @@ import static io.levee.Jms.started;
 import static io.levee.Tasks.inBackground;
 import static io.levee.Tasks.task;
 import static io.levee.activemq.AdapterInternals.handle;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.destination.QueueStoreAdapter;
@@ -37,15 +38,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.MutableBrokerFilter;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.filter.FunctionCallExpression;
 import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.function.FilterFunction;
@@ -158,12 +163,17 @@ final class LookaheadTest {
     await(() -> queue().getMemoryUsage().getPercentUsage() < 80);
   }
 
-  @Test
-  void aBatchConsumerGetsItsBatchesBesideAStalledOneThatFillsTheMemory() throws Exception {
+  /** The stalled client either stops reading its socket, or only acknowledges nothing. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBatchConsumerGetsItsBatchesBesideAStalledOneThatFillsTheMemory(boolean reads)
+      throws Exception {
     bodyBytes = 30_000;
     start(policy -> policy.setUseCache(false));
     send("other", 0, BACKLOG);
     send("wanted", 1000, 1030);
+    CompletableFuture<Void> socket = reads ? completedFuture(null) : new CompletableFuture<>();
+    holdDispatchOf("other", socket);
     session(1000, Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE, "JMSType = 'other'");
     await(() -> queue().getMemoryUsage().getPercentUsage() >= 70);
     Session session = session(1000, Session.SESSION_TRANSACTED);
@@ -174,6 +184,7 @@ final class LookaheadTest {
       assertThat(queue().getMemoryUsage().getPercentUsage()).isLessThan(93);
       session.commit();
     }
+    socket.complete(null);
   }
 
   @ParameterizedTest
@@ -692,6 +703,21 @@ final class LookaheadTest {
 
   private XAConnection connectXa() throws JMSException {
     return started(new ActiveMQXAConnectionFactory(broker.url()).createXAConnection());
+  }
+
+  private void holdDispatchOf(String type, CompletableFuture<Void> until) throws Exception {
+    until.completeOnTimeout(null, TestBroker.LIMIT.toSeconds() + 5, TimeUnit.SECONDS);
+    var chain = (MutableBrokerFilter) broker.service().getBroker();
+    chain.setNext(
+        new BrokerFilter(chain.getNext()) {
+          @Override
+          public void preProcessDispatch(MessageDispatch dispatch) {
+            if (type.equals(dispatch.getMessage().getType())) {
+              until.join();
+            }
+            super.preProcessDispatch(dispatch);
+          }
+        });
   }
 
   private Queue queue() throws Exception {
