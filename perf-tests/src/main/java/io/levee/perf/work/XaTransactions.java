@@ -7,6 +7,7 @@ import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
 import com.arjuna.ats.arjuna.objectstore.StoreManager;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import io.levee.perf.result.Setting;
+import io.levee.testkit.StubResource;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
@@ -71,7 +72,7 @@ final class XaTransactions extends BrokerWork {
       public int work() throws Exception {
         manager.begin();
         Transaction transaction = manager.getTransaction();
-        transaction.enlistResource(new VotingResource());
+        transaction.enlistResource(new StubResource());
         transaction.enlistResource(session.getXAResource());
         if (hasSent && consumer.receive(WAIT_MILLIS) == null) {
           throw new IllegalStateException(

@@ -8,6 +8,7 @@ import io.levee.faults.history.History;
 import io.levee.faults.history.Item;
 import io.levee.faults.system.Child;
 import io.levee.faults.xa.Moment.Step;
+import io.levee.testkit.StubResource;
 import jakarta.jms.JMSException;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;

@@ -1,6 +1,6 @@
 package io.levee.faults.clients.stack;
 
-import io.levee.faults.xa.StubResource;
+import io.levee.testkit.StubResource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;

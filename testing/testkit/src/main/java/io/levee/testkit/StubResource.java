@@ -1,4 +1,4 @@
-package io.levee.faults.xa;
+package io.levee.testkit;
 
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
