@@ -7,7 +7,6 @@ import io.levee.testkit.process.Ports;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -45,10 +44,8 @@ final class InstalledBrokerTest {
       amqp.taking(JmsClient.overAmqp(broker.address("amqp")));
       stomp.sending(new StompClient(broker.address("stomp")));
       mqtt.sending(MqttClient.publisher(broker.address("mqtt")));
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> all.stream().allMatch(traffic -> traffic.hasSent(200)));
-      await().atMost(Duration.ofMinutes(1)).until(() -> openwire.hasTaken() && amqp.hasTaken());
+      await().until(() -> all.stream().allMatch(traffic -> traffic.hasSent(200)));
+      await().until(() -> openwire.hasTaken() && amqp.hasTaken());
       broker.kill();
     }
     for (Traffic traffic : all) {
@@ -67,7 +64,6 @@ final class InstalledBrokerTest {
       mqtt.settle(MqttClient.subscriber(broker.address("mqtt")));
       assertThat(storeIn(broker)).isEqualTo(installation.data().resolve("levee").toString());
       await()
-          .atMost(Duration.ofMinutes(1))
           .untilAsserted(() ->
               assertThat(InstalledBroker.metrics(monitorPort))
                   .contains("levee_active 1.0", "levee_failed 0.0", "{destination=\""));

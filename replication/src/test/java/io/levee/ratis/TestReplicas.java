@@ -32,6 +32,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** Nodes in this JVM on loopback, run through the public API. Settings apply at the next start. */
@@ -64,6 +65,11 @@ public final class TestReplicas implements AutoCloseable {
   /** Returns {@code id} on a free port of 127.0.0.1. */
   public static Peer freePeer(String id) {
     return new Peer(id, "127.0.0.1", Ports.free());
+  }
+
+  /** Polls every 5 ms, up to the {@link #LIMIT}. */
+  public static ConditionFactory eventually() {
+    return await().atMost(LIMIT).pollInterval(Duration.ofMillis(5));
   }
 
   /** Extends the peer list. This does not change the membership of a running cluster. */
@@ -233,10 +239,8 @@ public final class TestReplicas implements AutoCloseable {
 
   private <T> T awaitValue(String what, Callable<T> value, Predicate<T> condition) {
     try {
-      return await()
-          .atMost(LIMIT)
+      return eventually()
           .pollDelay(Duration.ZERO)
-          .pollInterval(Duration.ofMillis(5))
           .pollInSameThread()
           .dontCatchUncaughtExceptions()
           .until(value, condition);

@@ -27,7 +27,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,14 +50,12 @@ final class DriverFailureTest {
   }
 
   private final StubDatabase database = new StubDatabase();
+
+  @AutoClose
   private final DatabasePool pool =
       new DatabasePool("stub", database.source, 30, Narayana.DEFAULT_MAX_WAIT);
-  private final Xid xid = new TestXid(1, "branch");
 
-  @AfterEach
-  void close() {
-    pool.close();
-  }
+  private final Xid xid = new TestXid(1, "branch");
 
   @Test
   @Tag("slow")

@@ -130,15 +130,12 @@ final class NarayanaTest {
           });
           return null;
         };
-    ExecutorService threads = Executors.newFixedThreadPool(4);
-    try {
+    try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
       for (int round = 0; round < 10; round++) {
         for (Future<Void> done : threads.invokeAll(Collections.nCopies(4, one))) {
           done.get();
         }
       }
-    } finally {
-      threads.shutdown();
     }
     assertBothHold(40);
     assertThat(number("select count(*) from information_schema.sessions"))

@@ -20,8 +20,7 @@ final class TransactionLogTest {
   @Test
   void anEntryIsReplacedAtomically(@TempDir Path log) throws Exception {
     Uid id = new Uid();
-    Narayana opened = Narayana.builder(log, "log-test").start();
-    try {
+    try (Narayana _ = Narayana.builder(log, "log-test").start()) {
       write(id, "first");
       try (Stream<Path> files = Files.walk(log);
           InputStream before =
@@ -32,8 +31,6 @@ final class TransactionLogTest {
       }
       assertThat(StoreManager.getRecoveryStore().read_committed(id, TYPE).unpackString())
           .isEqualTo("second");
-    } finally {
-      opened.close();
     }
   }
 

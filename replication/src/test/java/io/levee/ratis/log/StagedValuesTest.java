@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,17 +35,12 @@ final class StagedValuesTest {
           + "52000000017000000009e3069283"
           + "4c000000013e";
 
-  private Engine store;
+  @AutoClose private Engine store;
   private int pieces;
 
   @BeforeEach
   void open(@TempDir Path directory) {
     store = LevelDbEngine.open(directory, EngineOptions.defaults()).engine();
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   @Test

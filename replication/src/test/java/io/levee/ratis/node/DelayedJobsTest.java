@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ final class DelayedJobsTest {
   private static final Message JOB = Message.of(Bytes.EMPTY, Queues.block(1));
 
   private final ManualClock clock = new ManualClock(Instant.now());
-  private TestReplicas cluster;
+  @AutoClose private TestReplicas cluster;
 
   @BeforeEach
   void start(@TempDir Path root) {
@@ -40,11 +40,6 @@ final class DelayedJobsTest {
         new TestReplicas(root, "a", "b", "c")
             .withStoreOptions(id -> StoreOptions.DEFAULT.withClock(clock))
             .startAll();
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   private static void delay(MessageStore store, long millis) {

@@ -1,10 +1,10 @@
 package io.levee.ratis.node;
 
 import static io.levee.ratis.TestReplicas.LIMIT;
+import static io.levee.ratis.TestReplicas.eventually;
 import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
@@ -17,11 +17,9 @@ import io.levee.ratis.log.Command;
 import io.levee.ratis.log.ReplicationFormat;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -60,7 +58,7 @@ final class DeposedPipelineTest {
 
       List<PendingWrite> inFlight = List.of(begin(pipeline, "~1"), begin(pipeline, "~2"));
       assertThat(raft.lastEntry().index()).isGreaterThanOrEqualTo(raft.commitIndex() + 2);
-      waitFor(() -> raft.unconfirmed(LIMIT).isPresent());
+      eventually().until(() -> raft.unconfirmed(LIMIT).isPresent());
       raft.stepDown(LIMIT);
 
       for (PendingWrite write : inFlight) {
@@ -87,9 +85,7 @@ final class DeposedPipelineTest {
 
   private String awaitLeaderAmong(List<String> ids) {
     ids.forEach(id -> cluster.awaitStatus(id, status -> status.appliedIndex() >= 0));
-    return await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(5))
+    return eventually()
         .until(
             () -> ids.stream().filter(id -> node(id).raft().readyTerm().isPresent()).findAny(),
             Optional::isPresent)
@@ -129,10 +125,6 @@ final class DeposedPipelineTest {
 
   private void awaitAppliedOn(List<String> ids, long index) {
     ids.forEach(id -> cluster.awaitStatus(id, status -> status.appliedIndex() >= index));
-  }
-
-  private static void waitFor(Callable<Boolean> condition) {
-    await().atMost(LIMIT).pollInterval(Duration.ofMillis(5)).until(condition);
   }
 
   private static PendingWrite begin(WritePipeline pipeline, String key) {

@@ -26,8 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class HealingTest {
   private static final List<String> sent = new ArrayList<>();
-  private static TestReplicas cluster;
+  @AutoClose private static TestReplicas cluster;
 
   @TempDir Path scratch;
   private Leader leader;
@@ -65,11 +65,6 @@ class HealingTest {
 
   private static ReplicaOptions options(ReplicaOptions defaults) {
     return defaults.withRejoinEmpty(true).withLogRetentionBytes(1 << 20);
-  }
-
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
   }
 
   @BeforeEach

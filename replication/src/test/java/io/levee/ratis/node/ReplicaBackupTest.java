@@ -24,7 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ final class ReplicaBackupTest {
 
   @TempDir private Path root;
   private Path backup;
-  private TestReplicas cluster;
+  @AutoClose private TestReplicas cluster;
   private TestReplicas.Leader leader;
   private String standby;
 
@@ -48,11 +48,6 @@ final class ReplicaBackupTest {
     standby = cluster.others(leader.id()).get(0);
     send(leader.store(), "orders", "early");
     cluster.awaitCaughtUp();
-  }
-
-  @AfterEach
-  void stopCluster() {
-    cluster.close();
   }
 
   @Test

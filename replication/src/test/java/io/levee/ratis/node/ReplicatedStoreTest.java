@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +42,7 @@ class ReplicatedStoreTest extends MessageStoreContract {
           .withDiskReserveBytes(0)
           .withHousekeepingIntervalMillis(10);
 
-  private static TestReplicas cluster;
+  @AutoClose private static TestReplicas cluster;
   private static volatile InstantSource clock = InstantSource.system();
 
   @BeforeAll
@@ -51,11 +51,6 @@ class ReplicatedStoreTest extends MessageStoreContract {
         new TestReplicas(directory, NODES.toArray(String[]::new))
             .withStoreOptions(id -> OPTIONS.withClock(() -> clock.instant()))
             .startAll();
-  }
-
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
   }
 
   @Override

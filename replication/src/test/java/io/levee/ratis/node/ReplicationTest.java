@@ -41,7 +41,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +58,7 @@ class ReplicationTest {
 
   private static final long RETENTION_BYTES = 1 << 20;
 
-  private static TestReplicas cluster;
+  @AutoClose private static TestReplicas cluster;
 
   @TempDir Path scratch;
   private Leader leader;
@@ -78,11 +78,6 @@ class ReplicationTest {
       send(single, "seed", "one", "two");
     }
     cluster.startAll();
-  }
-
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
   }
 
   @BeforeEach

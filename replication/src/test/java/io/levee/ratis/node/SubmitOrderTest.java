@@ -1,14 +1,13 @@
 package io.levee.ratis.node;
 
 import static io.levee.ratis.TestReplicas.LIMIT;
+import static io.levee.ratis.TestReplicas.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.ratis.TestReplicas;
 import io.levee.ratis.log.Command;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,19 +29,13 @@ final class SubmitOrderTest {
       cluster.awaitStatus("a", status -> status.appliedIndex() >= 0);
       NodeInternals node = new NodeInternals(cluster.node("a"));
       RaftNode raft = node.raft();
-      await()
-          .atMost(LIMIT)
-          .pollInterval(Duration.ofMillis(5))
-          .until(raft::readyTerm, term -> term.isPresent());
+      eventually().until(raft::readyTerm, term -> term.isPresent());
       long term = raft.term();
 
       List<CompletableFuture<Long>> accepted = node.whileStalled(() -> submitUntilRefused(raft));
 
       assertThat(accepted).isNotEmpty();
-      await()
-          .atMost(LIMIT)
-          .pollInterval(Duration.ofMillis(5))
-          .until(() -> accepted.stream().allMatch(CompletableFuture::isDone));
+      eventually().until(() -> accepted.stream().allMatch(CompletableFuture::isDone));
       // A refusal does not end the term, so it does not keep later commands from committing.
       assertThat(raft.submit(new Command.Probe(term))).succeedsWithin(LIMIT);
     }

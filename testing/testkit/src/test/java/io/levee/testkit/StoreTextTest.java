@@ -13,7 +13,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.Subscriptions.Start;
 import io.levee.testkit.model.ModelStore;
 import java.time.Instant;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,15 +25,11 @@ class StoreTextTest {
   private static final Destination ORDERS = Destination.queue("orders");
   private static final Destination NEWS = Destination.topic("news\n");
 
+  @AutoClose
   private final ModelStore store =
       new ModelStore(
           new StoreLimits(100, 500, 10_000, 2000, 1000, 1500, 1 << 20),
           new ManualClock(Instant.EPOCH));
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
 
   private Position enqueue(Destination destination, Message message) {
     return put(store, destination, message);

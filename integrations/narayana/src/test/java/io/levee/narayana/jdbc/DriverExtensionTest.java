@@ -18,7 +18,7 @@ import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A driver's own interfaces, on a stub that records its calls, because H2 has none. */
@@ -35,13 +35,10 @@ final class DriverExtensionTest {
   public static final class BulkLoader {}
 
   private final List<String> calls = new CopyOnWriteArrayList<>();
+
+  @AutoClose
   private final DatabasePool pool =
       new DatabasePool("stub", (XADataSource) driver(), 30, Duration.ZERO);
-
-  @AfterEach
-  void close() {
-    pool.close();
-  }
 
   @Test
   void driverInterfaceIsGuardedLikeTheConnection() throws Exception {

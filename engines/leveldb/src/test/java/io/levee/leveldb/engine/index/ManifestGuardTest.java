@@ -54,7 +54,6 @@ final class ManifestGuardTest {
         index.write(puts(0, 1_000)); // LevelDB flushes and compacts in the background
       }
       await()
-          .atMost(Duration.ofSeconds(60))
           .during(Duration.ofMillis(500))
           .untilAsserted(() -> assertThat(indexFiles(retained)).isEqualTo(indexFiles(directory)));
     }
@@ -77,9 +76,7 @@ final class ManifestGuardTest {
       index.compact(ALL);
 
       assertThat(directory.resolve(replaced)).doesNotExist();
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .untilAsserted(() -> assertThat(retained.resolve(replaced)).doesNotExist());
+      await().untilAsserted(() -> assertThat(retained.resolve(replaced)).doesNotExist());
     }
   }
 

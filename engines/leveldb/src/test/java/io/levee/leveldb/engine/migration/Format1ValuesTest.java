@@ -23,7 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,7 @@ final class Format1ValuesTest {
   private static final int RECORD_BYTES = HEADER_BYTES + VALUE_BYTES;
 
   @TempDir private Path store;
-  private Index index;
+  @AutoClose private Index index;
   private final Map<Integer, Integer> lengths = new TreeMap<>();
 
   /** Loses what was written since the last checkpoint when it fails, as a crash would. */
@@ -79,11 +79,6 @@ final class Format1ValuesTest {
   @BeforeEach
   void createAnIndex() throws IOException {
     index = IndexFixture.createDefault(store);
-  }
-
-  @AfterEach
-  void closeTheIndex() {
-    index.close();
   }
 
   @Test

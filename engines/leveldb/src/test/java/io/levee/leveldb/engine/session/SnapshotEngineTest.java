@@ -20,7 +20,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,17 +34,12 @@ final class SnapshotEngineTest {
 
   @TempDir private Path directory;
   private TemporaryCopy copy;
-  private SnapshotEngine engine;
+  @AutoClose private SnapshotEngine engine;
 
   @BeforeEach
   void open() throws IOException {
     copy = new TemporaryCopy(directory, directory, false, ProgressListener.NONE);
     engine = new SnapshotEngine(copy.index(), copy);
-  }
-
-  @AfterEach
-  void close() {
-    engine.close();
   }
 
   private void fill(int entries) {
