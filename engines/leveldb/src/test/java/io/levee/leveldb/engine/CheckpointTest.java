@@ -137,9 +137,7 @@ final class CheckpointTest {
 
   @Test
   void damageThatStopsTheIndexPutsTheMoveOfValueFilesOffAndTheStoreOpens() throws IOException {
-    try (Engine engine = TestStore.open(store).engine()) {
-      TestStore.fill(engine, 1, 100);
-    }
+    TestStore.use(store, engine -> TestStore.fill(engine, 1, 100));
     Path values = Files.createFile(store.resolve("1000000000.values"));
     index.beforeWrite = batch -> fail(Code.CORRUPT);
     EngineOptions tolerant = TestStore.options().withToleratesDamage(true);

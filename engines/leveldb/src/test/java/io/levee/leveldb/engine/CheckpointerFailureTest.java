@@ -71,9 +71,7 @@ final class CheckpointerFailureTest {
       System.setErr(original);
     }
 
-    try (Engine reopened = TestStore.open(directory).engine()) {
-      TestStore.put(reopened, 1, 1);
-    }
+    TestStore.use(directory, reopened -> TestStore.put(reopened, 1, 1));
   }
 
   @Test

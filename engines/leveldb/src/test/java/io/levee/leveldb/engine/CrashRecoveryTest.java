@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,14 +37,8 @@ final class CrashRecoveryTest {
   }
 
   @TempDir private Path temporary;
-  private Path running;
-  private Path store;
-
-  @BeforeEach
-  void nameDirectories() {
-    running = temporary.resolve("running");
-    store = temporary.resolve("killed");
-  }
+  @TempDir private Path running;
+  @TempDir private Path store;
 
   /** The files that a kill after {@code writes} leaves, when none of them is in the index. */
   private Map<String, ByteBuffer> killedAfter(Writes writes) throws IOException {
@@ -72,11 +65,8 @@ final class CrashRecoveryTest {
     StoreFiles.write(killedAfter(engine -> TestStore.fill(engine, 1, 200)), store);
     assertThat(StoreFiles.segments(store)).hasSize(4);
 
-    OpenedEngine opened = TestStore.open(store);
-    try (Engine engine = opened.engine()) {
-      assertThat(TestStore.numbers(engine)).isEqualTo(range(1, 200));
-    }
-    assertThat(opened.report().warnings(store)).isEmpty();
+    OpenReport report = TestStore.assertHolds(store, range(1, 200));
+    assertThat(report.warnings(store)).isEmpty();
   }
 
   @Test
@@ -134,16 +124,11 @@ final class CrashRecoveryTest {
 
   @Test
   void aClosedStoreOpensWithoutItsTail() throws IOException {
-    try (Engine engine = TestStore.open(store).engine()) {
-      TestStore.put(engine, 1, 10);
-    }
+    TestStore.use(store, engine -> TestStore.put(engine, 1, 10));
     Files.delete(store.resolve(TAIL));
 
-    OpenedEngine opened = TestStore.open(store);
-    try (Engine engine = opened.engine()) {
-      assertThat(TestStore.numbers(engine)).isEqualTo(range(1, 10));
-    }
-    assertThat(opened.report().warnings(store)).singleElement().asString().contains(TAIL);
+    OpenReport report = TestStore.assertHolds(store, range(1, 10));
+    assertThat(report.warnings(store)).singleElement().asString().contains(TAIL);
   }
 
   @Test
@@ -198,11 +183,8 @@ final class CrashRecoveryTest {
   void aPowerCutAfterTheLastSyncHasNothingToReport(int commits) throws IOException {
     powerCutAfter(engine -> TestStore.put(engine, 1, commits));
 
-    OpenedEngine opened = TestStore.open(store);
-    try (Engine engine = opened.engine()) {
-      assertThat(TestStore.numbers(engine)).isEqualTo(range(1, commits));
-    }
-    assertThat(opened.report().warnings(store)).isEmpty();
+    OpenReport report = TestStore.assertHolds(store, range(1, commits));
+    assertThat(report.warnings(store)).isEmpty();
   }
 
   @ParameterizedTest
@@ -218,12 +200,9 @@ final class CrashRecoveryTest {
     }
     byte[] damaged = Files.readAllBytes(segment);
 
-    OpenedEngine opened = TestStore.open(store);
-    try (Engine engine = opened.engine()) {
-      assertThat(TestStore.numbers(engine)).isEqualTo(range(1, left));
-    }
+    OpenReport report = TestStore.assertHolds(store, range(1, left));
 
-    assertThat(opened.report().warnings(store))
+    assertThat(report.warnings(store))
         .anyMatch(warning -> warning.contains("the last confirmed commits may be missing"));
     assertThat(store.resolve("levee.kept/dropped-" + segment.getFileName()))
         .hasBinaryContent(damaged);
@@ -235,11 +214,8 @@ final class CrashRecoveryTest {
     StoreFiles.truncate(StoreFiles.newestSegment(store), endOfRecord(5));
     StoreFiles.truncate(store.resolve(TAIL), 44);
 
-    OpenedEngine opened = TestStore.open(store);
-    try (Engine engine = opened.engine()) {
-      assertThat(TestStore.numbers(engine)).isEqualTo(range(1, 5));
-    }
-    assertThat(opened.report().warnings(store)).isEmpty();
+    OpenReport report = TestStore.assertHolds(store, range(1, 5));
+    assertThat(report.warnings(store)).isEmpty();
   }
 
   @Test
@@ -265,9 +241,7 @@ final class CrashRecoveryTest {
   @Test
   void aLogThatIsStoredAsAValueIsNotTakenForRecords() throws IOException {
     Path other = temporary.resolve("other");
-    try (Engine engine = TestStore.open(other).engine()) {
-      TestStore.put(engine, 1, 20);
-    }
+    TestStore.use(other, engine -> TestStore.put(engine, 1, 20));
     Batch batch = new Batch();
     batch.put(EngineProcess.key(1), Files.readAllBytes(StoreFiles.newestSegment(other)));
     powerCutAfter(engine -> engine.write(batch, Durability.BUFFERED));
@@ -279,9 +253,7 @@ final class CrashRecoveryTest {
   @Test
   void aSegmentOfAnotherStoreIsRefused() throws IOException {
     Path other = temporary.resolve("other");
-    try (Engine engine = TestStore.open(other).engine()) {
-      TestStore.put(engine, 1, 100);
-    }
+    TestStore.use(other, engine -> TestStore.put(engine, 1, 100));
     StoreFiles.write(killedAfter(engine -> TestStore.put(engine, 1, 100)), store);
     Files.write(
         StoreFiles.newestSegment(store), Files.readAllBytes(StoreFiles.newestSegment(other)));
@@ -386,9 +358,7 @@ final class CrashRecoveryTest {
 
   @Test
   void aStoreThatLostAllItsSegmentsIsNotTakenForFormat1() throws IOException {
-    try (Engine engine = TestStore.open(store).engine()) {
-      TestStore.put(engine, 1, 10);
-    }
+    TestStore.use(store, engine -> TestStore.put(engine, 1, 10));
     for (Path file : List.of(StoreFiles.newestSegment(store), store.resolve("FORMAT-2"))) {
       Files.delete(file);
     }

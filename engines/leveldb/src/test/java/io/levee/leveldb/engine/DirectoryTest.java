@@ -7,13 +7,13 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,9 +72,7 @@ final class DirectoryTest {
       TestStore.put(engine, 1, 1);
     }
 
-    try (Engine engine = TestStore.open(link).engine()) {
-      assertThat(TestStore.has(engine, 1)).isTrue();
-    }
+    TestStore.use(link, engine -> assertThat(TestStore.has(engine, 1)).isTrue());
   }
 
   @Test
@@ -126,9 +124,7 @@ final class DirectoryTest {
     Files.createDirectories(store.resolve("lost+found"));
     Files.writeString(store.resolve(".nfs0001"), "text");
 
-    try (Engine engine = TestStore.open(store).engine()) {
-      TestStore.put(engine, 1, 1);
-    }
+    TestStore.use(store, engine -> TestStore.put(engine, 1, 1));
     assertThat(names()).contains("lost+found", ".nfs0001");
   }
 
@@ -167,18 +163,13 @@ final class DirectoryTest {
     Files.delete(store.resolve("CURRENT"));
     Files.delete(store.resolve("levee.tail")); // the commit log begins after the creation
     Files.delete(StoreFiles.newestSegment(store));
-    try (Stream<Path> files = Files.list(store)) {
-      for (Path log : files.filter(file -> file.toString().endsWith(".log")).toList()) {
-        Files.write(log, new byte[1000]);
-      }
+    for (Path log : NumberedFiles.in(store, NumberedFiles.LOG).values()) {
+      Files.write(log, new byte[1000]);
     }
     Files.createFile(store.resolve("levee.creating"));
-    OpenedEngine opened = TestStore.open(store);
-    try (Engine engine = opened.engine()) {
-      TestStore.put(engine, 1, 1);
-    }
+    OpenReport report = TestStore.use(store, engine -> TestStore.put(engine, 1, 1));
 
-    assertThat(opened.report().created()).isTrue();
+    assertThat(report.created()).isTrue();
     assertThat(store.resolve("levee.creating")).doesNotExist();
   }
 
@@ -189,9 +180,7 @@ final class DirectoryTest {
 
     assertRefused(Code.CORRUPT, "holds data", () -> TestStore.open(store));
     Files.delete(store.resolve("levee.creating"));
-    try (Engine engine = TestStore.open(store).engine()) {
-      assertThat(TestStore.has(engine, 1)).isTrue();
-    }
+    TestStore.use(store, engine -> assertThat(TestStore.has(engine, 1)).isTrue());
   }
 
   @Test
@@ -205,9 +194,7 @@ final class DirectoryTest {
   }
 
   private void makeStore() {
-    try (Engine engine = TestStore.open(store).engine()) {
-      TestStore.put(engine, 1, 10);
-    }
+    TestStore.use(store, engine -> TestStore.put(engine, 1, 10));
   }
 
   private ForkedJvm startAfter(ForkedJvm first) throws IOException {

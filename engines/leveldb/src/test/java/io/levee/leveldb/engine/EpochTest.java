@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,13 +38,7 @@ final class EpochTest {
   private static final KeyRange EVERYTHING =
       KeyRange.closedOpen(new byte[1], new byte[] {Byte.MAX_VALUE});
 
-  @TempDir private Path temporary;
-  private Path store;
-
-  @BeforeEach
-  void nameDirectory() {
-    store = temporary.resolve("store");
-  }
+  @TempDir private Path store;
 
   private void loseTheLocks() throws IOException {
     Files.delete(store.resolve("levee.lock"));
@@ -228,7 +221,6 @@ final class EpochTest {
   @Test
   @Tag("slow")
   void aFormerOwnerThatIsClosedAtTheSameMomentIsInNobodysWay() throws IOException {
-    Files.createDirectories(store);
     for (int round = 0; round < 200; round++) {
       EpochSymlink former = EpochSymlink.of(Epoch.raise(store));
       Epoch.raise(store);

@@ -164,12 +164,9 @@ class KeptEvidenceTest {
     StoreFiles.flip(store.resolve(FIRST_SEGMENT), 2 * TestStore.VALUE_BYTES);
     byte[] original = Files.readAllBytes(store.resolve(FIRST_SEGMENT));
 
-    OpenedEngine opened = TestStore.open(store);
-    try (Engine engine = opened.engine()) {
-      assertThat(TestStore.numbers(engine)).containsExactly(1);
-    }
+    OpenReport report = TestStore.assertHolds(store, List.of(1));
 
-    assertThat(opened.report().damage()).singleElement().asString().contains("levee.kept");
+    assertThat(report.damage()).singleElement().asString().contains("levee.kept");
     assertThat(store.resolve("levee.kept/dropped-" + FIRST_SEGMENT)).hasBinaryContent(original);
   }
 
@@ -225,9 +222,7 @@ class KeptEvidenceTest {
             });
     String table = sample.names(".*\\.sst").getLast();
     Path store = StoreFiles.write(sample.zeroed(table, 9000, 100), work.resolve("copy"));
-    try (Engine engine = TestStore.open(store, TOLERANT).engine()) {
-      TestStore.fill(engine, 1, 200);
-    }
+    TestStore.use(store, TOLERANT, engine -> TestStore.fill(engine, 1, 200));
     String[] kept = store.resolve("levee.kept").toFile().list();
 
     OpenedEngine opened = TestStore.open(store, TOLERANT);

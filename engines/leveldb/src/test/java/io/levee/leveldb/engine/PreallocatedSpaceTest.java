@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,12 +25,7 @@ final class PreallocatedSpaceTest {
   private static final long BURST_BYTES = TestStore.SEGMENT_BYTES / 2;
 
   @TempDir private Path temporary;
-  private Path store;
-
-  @BeforeEach
-  void nameDirectory() {
-    store = temporary.resolve("store");
-  }
+  @TempDir private Path store;
 
   /** Leaves only the last key, which keeps the sealed segment alive, and returns that segment. */
   private Path burstAndPause(Engine engine, int first, int keys) throws IOException {
@@ -85,11 +79,9 @@ final class PreallocatedSpaceTest {
       killed = StoreFiles.snapshot(store);
     }
 
-    OpenedEngine opened = TestStore.open(StoreFiles.write(killed, store));
-    try (Engine engine = opened.engine()) {
-      assertThat(TestStore.numbers(engine)).isEqualTo(List.of(1_000 + BURST));
-    }
-    assertThat(opened.report().warnings(store)).isEmpty();
+    OpenReport report =
+        TestStore.assertHolds(StoreFiles.write(killed, store), List.of(1_000 + BURST));
+    assertThat(report.warnings(store)).isEmpty();
   }
 
   @Test

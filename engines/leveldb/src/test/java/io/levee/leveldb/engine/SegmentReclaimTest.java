@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,12 +41,7 @@ final class SegmentReclaimTest {
   private static final int KEYS = 3_000;
 
   @TempDir private Path temporary;
-  private Path store;
-
-  @BeforeEach
-  void nameDirectory() {
-    store = temporary.resolve("store");
-  }
+  @TempDir private Path store;
 
   @Test
   void deletingEverythingGivesTheSpaceBack() throws IOException {
@@ -110,11 +104,8 @@ final class SegmentReclaimTest {
       killed = StoreFiles.snapshot(store);
     }
 
-    OpenedEngine opened = TestStore.open(StoreFiles.write(killed, store));
-    try (Engine engine = opened.engine()) {
-      assertThat(TestStore.numbers(engine)).isEqualTo(range(1_001, 1_003));
-    }
-    assertThat(opened.report().warnings(store)).isEmpty();
+    OpenReport report = TestStore.assertHolds(StoreFiles.write(killed, store), range(1_001, 1_003));
+    assertThat(report.warnings(store)).isEmpty();
   }
 
   /** A hard link stands in for the descriptor of a paused former owner. */
@@ -233,9 +224,7 @@ final class SegmentReclaimTest {
 
   @Test
   void aDamagedValueIsNamedAndKeptWhileItsNeighboursAreMoved() throws IOException {
-    try (SteppedEngine engine = SteppedEngine.open(store)) {
-      TestStore.fill(engine, 1, KEYS);
-    }
+    TestStore.use(store, engine -> TestStore.fill(engine, 1, KEYS));
     Path first = StoreFiles.segments(store).get(0);
     StoreFiles.zero(first, 44, 200); // the first record's header, key and some of its value
 
@@ -256,9 +245,7 @@ final class SegmentReclaimTest {
 
   @Test
   void aLostSegmentRefusesTheOpenUnlessDamageIsTolerated() throws IOException {
-    try (Engine engine = TestStore.open(store).engine()) {
-      TestStore.fill(engine, 1, 100);
-    }
+    TestStore.use(store, engine -> TestStore.fill(engine, 1, 100));
     Path first = StoreFiles.segments(store).get(0);
     StoreFiles.truncate(first, 1_000);
     assertRefused(Code.CORRUPT, first + " has 1000 bytes instead of", () -> TestStore.open(store));

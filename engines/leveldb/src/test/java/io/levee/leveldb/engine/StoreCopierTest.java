@@ -79,9 +79,8 @@ final class StoreCopierTest {
 
   @Test
   void anEngineThatHasNeverBeenWrittenToCanBeCopied() {
-    try (Engine engine = TestStore.open(temporary.resolve("store")).engine()) {
-      engine.checkpointTo(temporary.resolve("copy"));
-    }
+    TestStore.use(
+        temporary.resolve("store"), engine -> engine.checkpointTo(temporary.resolve("copy")));
 
     assertThat(TestStore.numbers(temporary.resolve("copy"))).isEmpty();
   }

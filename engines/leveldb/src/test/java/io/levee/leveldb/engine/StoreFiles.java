@@ -2,15 +2,16 @@ package io.levee.leveldb.engine;
 
 import static io.levee.testkit.contract.StoreContractCase.eventually;
 
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexFixture;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,13 +56,7 @@ public final class StoreFiles {
 
   /** Makes {@code directory} hold exactly {@code files}: what a kill would have left. */
   public static Path write(Map<String, ByteBuffer> files, Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> all = Files.walk(directory)) {
-        for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(each);
-        }
-      }
-    }
+    DurableFiles.deleteTree(directory);
     Files.createDirectories(directory);
     for (Map.Entry<String, ByteBuffer> file : files.entrySet()) {
       byte[] bytes = new byte[file.getValue().remaining()];
@@ -76,14 +71,17 @@ public final class StoreFiles {
   }
 
   public static Path newestSegment(Path store) throws IOException {
-    List<Path> segments = segments(store);
-    return segments.getLast();
+    return segments(store).getLast();
   }
 
-  public static void flip(Path file, int at) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
-    bytes[at] ^= (byte) (1 << (at % 8));
-    Files.write(file, bytes);
+  /** Flips a bit of the byte at {@code offset}. A second call restores it. */
+  public static void flip(Path file, long offset) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.seek(offset);
+      int flipped = open.readByte() ^ (1 << (offset % 8));
+      open.seek(offset);
+      open.write(flipped);
+    }
   }
 
   public static void zero(Path file, int from, int to) throws IOException {
@@ -92,7 +90,10 @@ public final class StoreFiles {
     Files.write(file, bytes);
   }
 
-  public static void truncate(Path file, int length) throws IOException {
-    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), length));
+  /** Truncates {@code file}, or pads it with zeros. */
+  public static void truncate(Path file, long length) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.setLength(length);
+    }
   }
 }

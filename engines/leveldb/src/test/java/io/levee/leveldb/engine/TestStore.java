@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -46,6 +47,24 @@ public final class TestStore {
   /** Opens the engine as the store does, for tests that must hold whatever its threads do. */
   static Engine openWithThreads(Path directory) {
     return LevelDbEngine.open(directory, options()).engine();
+  }
+
+  /** Opens the store, runs {@code work} and closes it. Returns the report of the opening. */
+  static OpenReport use(Path directory, EngineOptions options, Consumer<Engine> work) {
+    OpenedEngine opened = open(directory, options);
+    try (Engine engine = opened.engine()) {
+      work.accept(engine);
+    }
+    return opened.report();
+  }
+
+  static OpenReport use(Path directory, Consumer<Engine> work) {
+    return use(directory, options(), work);
+  }
+
+  /** Asserts that the store opens with exactly these keys. Returns the report of the opening. */
+  static OpenReport assertHolds(Path store, List<Integer> expected) {
+    return use(store, engine -> assertThat(numbers(engine)).isEqualTo(expected));
   }
 
   public static byte[] value(int number) {

@@ -1,10 +1,10 @@
 package io.levee.leveldb.engine.index;
 
+import static io.levee.leveldb.engine.StoreFiles.truncate;
 import static io.levee.leveldb.engine.index.IndexFixture.assertCorrupt;
 import static io.levee.leveldb.engine.index.IndexFixture.keys;
 import static io.levee.leveldb.engine.index.IndexFixture.open;
 import static io.levee.leveldb.engine.index.IndexFixture.put;
-import static io.levee.leveldb.engine.index.IndexFixture.resize;
 import static io.levee.leveldb.engine.index.IndexFixture.upTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -64,7 +64,7 @@ final class CloseMarkerTest {
   @Test
   void aLogThatWasCutBetweenTwoBatchesIsRefusedUntilTheMarkerIsDeleted() throws IOException {
     long whole = Files.size(log);
-    resize(log, Collections.max(recordEnds(log)));
+    truncate(log, Collections.max(recordEnds(log)));
 
     String said = log + " has " + Files.size(log) + " bytes instead of the " + whole;
     assertRefused(said);
@@ -79,7 +79,7 @@ final class CloseMarkerTest {
   @Tag("slow")
   void whereverALogIsCutItIsRefused() throws IOException {
     for (long length = Files.size(log) - 1; length >= 0; length--) {
-      resize(log, length);
+      truncate(log, length);
       assertRefused(" has " + length + " bytes instead");
     }
   }
@@ -106,7 +106,7 @@ final class CloseMarkerTest {
     Path manifest = newest(NumberedFiles.MANIFEST);
     for (long end : recordEnds(manifest)) {
       byte[] bytes = Files.readAllBytes(manifest);
-      resize(manifest, end);
+      truncate(manifest, end);
       assertRefused(manifest + " has " + end + " bytes");
       Files.write(manifest, bytes);
     }
@@ -213,7 +213,7 @@ final class CloseMarkerTest {
   void aCloseThatWasKilledBeforeItsMarkerWasInPlaceLeavesNothingBehind() throws IOException {
     Path unfinished = store.resolve(CloseMarker.FILE + ".new");
     Files.move(marker, unfinished);
-    resize(unfinished, 10);
+    truncate(unfinished, 10);
 
     assertThat(reopen().ignoredMarker()).isEmpty();
     assertThat(unfinished).doesNotExist();

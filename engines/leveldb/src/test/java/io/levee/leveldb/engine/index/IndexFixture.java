@@ -16,7 +16,6 @@ import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.format.Manifest;
 import io.levee.leveldb.engine.index.jni.IndexLibraries;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -166,23 +165,6 @@ public final class IndexFixture {
   public static Path newest(Path directory, Pattern name) throws IOException {
     SortedMap<Long, Path> files = NumberedFiles.in(directory, name);
     return files.get(files.lastKey());
-  }
-
-  /** Truncates {@code file}, or pads it with zeros. */
-  public static void resize(Path file, long length) throws IOException {
-    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-      open.setLength(length);
-    }
-  }
-
-  /** Flips a bit of the byte at {@code offset}. A second call restores it. */
-  public static void flip(Path file, long offset) throws IOException {
-    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-      open.seek(offset);
-      int flipped = open.read() ^ (1 << (offset % 8));
-      open.seek(offset);
-      open.write(flipped);
-    }
   }
 
   /** Copies the regular files of {@code directory} to the new directory {@code target}. */

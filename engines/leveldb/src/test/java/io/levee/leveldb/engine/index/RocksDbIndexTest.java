@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.engine.Batch;
 import io.levee.engine.EngineException;
 import io.levee.engine.IndexType;
+import io.levee.leveldb.engine.StoreFiles;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.index.IndexReader.Cursor;
 import io.levee.leveldb.engine.index.format.Block;
@@ -90,17 +91,17 @@ final class RocksDbIndexTest {
     }
 
     for (long at = start; at < table.bytes(); at++) {
-      IndexFixture.flip(table.path(), at);
+      StoreFiles.flip(table.path(), at);
       if (!isRefused()) {
         assertThat(table.bytes() - at).as("only the footer's padding").isBetween(13L, 50L);
       } else {
-        IndexFixture.flip(table.path(), at);
+        StoreFiles.flip(table.path(), at);
       }
     }
     try (Index index = database().open()) {
       assertThat(index.get(key(2))).isEqualTo(value(2));
     }
-    IndexFixture.resize(table.path(), table.bytes() + 1);
+    StoreFiles.truncate(table.path(), table.bytes() + 1);
     assertThat(isRefused()).isTrue();
   }
 

@@ -1,10 +1,10 @@
 package io.levee.leveldb.engine.migration;
 
+import static io.levee.leveldb.engine.StoreFiles.flip;
+import static io.levee.leveldb.engine.StoreFiles.truncate;
 import static io.levee.leveldb.engine.index.IndexFixture.assertCorrupt;
 import static io.levee.leveldb.engine.index.IndexFixture.contents;
-import static io.levee.leveldb.engine.index.IndexFixture.flip;
 import static io.levee.leveldb.engine.index.IndexFixture.keys;
-import static io.levee.leveldb.engine.index.IndexFixture.resize;
 import static io.levee.leveldb.engine.index.IndexFixture.upTo;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -80,8 +80,8 @@ final class Format1LogsTest {
     Path mirror = writer.mirror();
     writer.direct(1, SYNC).direct(4, BUFFERED).rotate().direct(1, SYNC).save();
     Files.delete(writer.mirror());
-    resize(log, 0);
-    resize(mirror, 1500);
+    truncate(log, 0);
+    truncate(mirror, 1500);
 
     assertThat(migrate(1)).isEmpty();
   }
@@ -121,7 +121,7 @@ final class Format1LogsTest {
   @ValueSource(ints = {0, 500, 50_000, 150_000})
   void aTruncatedMirrorIsReplacedByItsLog(int bytes) throws IOException {
     writer.deferred(100, SYNC).handOver().deferred(100, SYNC).handOver().deferred(5, SYNC).save();
-    resize(writer.mirror(), bytes);
+    truncate(writer.mirror(), bytes);
 
     assertWarnsOf(writer.mirror(), migrate(200));
   }
@@ -210,7 +210,7 @@ final class Format1LogsTest {
     writer.deferred(5, SYNC).rotate();
     Path powerCutLog = writer.log();
     writer.direct(5, SYNC).rotate().deferred(5, SYNC).save();
-    resize(powerCutLog, 1500);
+    truncate(powerCutLog, 1500);
 
     assertEveryCrashPointHas(15);
   }
@@ -249,7 +249,7 @@ final class Format1LogsTest {
       if (mirrors.containsKey(log.getKey())) {
         Files.move(mirrors.get(log.getKey()), log.getValue(), REPLACE_EXISTING);
       } else if (!mirrors.isEmpty() && log.getKey() > mirrors.lastKey()) {
-        resize(log.getValue(), 0);
+        truncate(log.getValue(), 0);
       }
     }
   }

@@ -1,8 +1,8 @@
 package io.levee.leveldb.engine.migration;
 
-import static io.levee.leveldb.engine.index.IndexFixture.flip;
+import static io.levee.leveldb.engine.StoreFiles.flip;
+import static io.levee.leveldb.engine.StoreFiles.truncate;
 import static io.levee.leveldb.engine.index.IndexFixture.key;
-import static io.levee.leveldb.engine.index.IndexFixture.resize;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -98,7 +98,7 @@ final class Format1ValuesTest {
 
     flip(file, 100);
     assertDamaged(1, file + " is damaged");
-    resize(file, 50);
+    truncate(file, 50);
     assertDamaged(1, file + " is damaged");
     Files.delete(file);
     assertDamaged(1, file + " is missing");
@@ -143,7 +143,7 @@ final class Format1ValuesTest {
     Path file = append(1, 1, 3, VALUE_BYTES);
     Files.write(file, Arrays.copyOf(Files.readAllBytes(file), bytes), APPEND);
     Path padded = append(2, 4, 5, VALUE_BYTES);
-    resize(padded, Files.size(padded) + bytes);
+    truncate(padded, Files.size(padded) + bytes);
 
     assertThat(moveAll()).isEmpty();
     assertAllMoved();
@@ -175,7 +175,7 @@ final class Format1ValuesTest {
   @Test
   void aTruncatedFileIsKept() throws IOException {
     Path file = append(1, 1, 3, VALUE_BYTES);
-    resize(file, RECORD_BYTES + 10);
+    truncate(file, RECORD_BYTES + 10);
 
     assertKept(file, moveAll());
     assertMoved(1);

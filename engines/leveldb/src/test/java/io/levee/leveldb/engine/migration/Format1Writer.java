@@ -2,6 +2,7 @@ package io.levee.leveldb.engine.migration;
 
 import static io.levee.leveldb.engine.index.IndexFixture.key;
 
+import io.levee.leveldb.engine.StoreFiles;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexFixture;
 import io.levee.leveldb.engine.index.format.WalWriter;
@@ -110,7 +111,7 @@ final class Format1Writer {
     WalWriter.write(log(), log);
     WalWriter.write(mirror(), mirror.subList(0, records));
     if (records > 0) {
-      IndexFixture.resize(mirror(), Files.size(mirror()) + 4096);
+      StoreFiles.truncate(mirror(), Files.size(mirror()) + 4096);
     }
   }
 

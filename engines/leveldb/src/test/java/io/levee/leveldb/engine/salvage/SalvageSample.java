@@ -1,5 +1,6 @@
 package io.levee.leveldb.engine.salvage;
 
+import static io.levee.testkit.fuzz.Outcomes.check;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.levee.engine.Batch;
@@ -186,9 +187,9 @@ public final class SalvageSample {
     Path store = StoreFiles.write(damaged, work.resolve("damaged"));
     Outcome outcome = salvage(store, work);
     try (var names = Files.list(store)) {
-      require(names.count() == damaged.size(), "a file was added");
+      check(names.count() == damaged.size(), "a file was added");
     }
-    require(StoreFiles.read(store).equals(damaged), "the source was changed");
+    check(StoreFiles.read(store).equals(damaged), "the source was changed");
     return outcome;
   }
 
@@ -224,11 +225,11 @@ public final class SalvageSample {
         continue;
       }
       boolean unreadable = value != null && !value.hasRemaining();
-      require(value == null || unreadable || everWritten.contains(value), key + " was invented");
+      check(value == null || unreadable || everWritten.contains(value), key + " was invented");
       boolean announced =
           findings.commitsLost()
               || findings.uncertainRanges().stream().anyMatch(range -> contains(range, key));
-      require(announced || unreadable, key + " is wrong, but " + findings);
+      check(announced || unreadable, key + " is wrong, but " + findings);
       if (!model.containsKey(key)) {
         outcome.back().add(key);
       } else {
@@ -240,11 +241,5 @@ public final class SalvageSample {
 
   private static boolean contains(KeyRange range, String key) {
     return range.contains(key.getBytes(US_ASCII));
-  }
-
-  private static void require(boolean condition, String otherwise) {
-    if (!condition) {
-      throw new AssertionError(otherwise);
-    }
   }
 }

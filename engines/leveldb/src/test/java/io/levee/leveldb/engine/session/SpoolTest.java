@@ -2,6 +2,7 @@ package io.levee.leveldb.engine.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
@@ -218,9 +219,7 @@ final class SpoolTest {
       client.kill();
     }
     released.join();
-    while (!Spool.list(directory, "levee.backup.*").isEmpty()) {
-      Thread.sleep(10);
-    }
+    await().until(() -> Spool.list(directory, "levee.backup.*").isEmpty());
   }
 
   @Test

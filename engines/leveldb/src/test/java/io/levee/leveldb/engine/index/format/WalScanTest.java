@@ -1,17 +1,18 @@
 package io.levee.leveldb.engine.index.format;
 
+import static io.levee.leveldb.engine.StoreFiles.truncate;
 import static io.levee.leveldb.engine.index.IndexFixture.assertCorrupt;
 import static io.levee.leveldb.engine.index.IndexFixture.key;
 import static io.levee.leveldb.engine.index.IndexFixture.keys;
 import static io.levee.leveldb.engine.index.IndexFixture.open;
 import static io.levee.leveldb.engine.index.IndexFixture.put;
-import static io.levee.leveldb.engine.index.IndexFixture.resize;
 import static io.levee.leveldb.engine.index.IndexFixture.upTo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.engine.Batch;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.engine.StoreFiles;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.CrashPoints;
@@ -82,14 +83,14 @@ final class WalScanTest {
 
   @Test
   void zerosThatAreReservedForTheNextRecordsAreNoDamage() throws IOException {
-    resize(log, 1 << 20);
+    truncate(log, 1 << 20);
 
     assertThat(reopenExpecting(30 + RECORDS).droppedTailBytes()).isZero();
   }
 
   @Test
   void aTornTailIsLeftOutAndItsBytesAreReported() throws IOException {
-    resize(log, Files.size(log) - 10);
+    truncate(log, Files.size(log) - 10);
 
     assertThat(reopenExpecting(30 + RECORDS - 1).droppedTailBytes()).isBetween(100L, 200L);
   }
@@ -108,13 +109,13 @@ final class WalScanTest {
     byte[] bytes = Files.readAllBytes(log);
     int lastRecord = bytes.length - bytes.length / RECORDS;
     for (int at = 0; at < bytes.length; at++) {
-      IndexFixture.flip(log, at);
+      StoreFiles.flip(log, at);
       if (at < lastRecord) {
         assertThatThrownBy(this::scan).hasMessageContaining("CORRUPT: " + log + " is damaged at ");
       } else {
         assertThat(scan().droppedTailBytes()).isPositive();
       }
-      IndexFixture.flip(log, at);
+      StoreFiles.flip(log, at);
     }
   }
 
@@ -124,7 +125,7 @@ final class WalScanTest {
     byte[] bytes = Files.readAllBytes(log);
     int record = bytes.length / RECORDS;
     for (int length = bytes.length - 1; length >= 0; length--) {
-      resize(log, length);
+      truncate(log, length);
       boolean between = length % record == 0;
       assertThat(scan().droppedTailBytes()).isBetween(between ? 0L : 1L, (long) length % record);
     }
@@ -182,7 +183,7 @@ final class WalScanTest {
       index.write(batch);
     }
     Path newest = newest(NumberedFiles.LOG);
-    resize(newest, Files.size(newest) - 10);
+    truncate(newest, Files.size(newest) - 10);
 
     assertThat(reopenExpecting(101).droppedTailBytes()).isGreaterThan(older.length - 10L);
   }
@@ -296,7 +297,7 @@ final class WalScanTest {
   @Test
   void aTableThatWasCutIsDamage() throws IOException {
     Path table = newest(NumberedFiles.TABLE);
-    resize(table, Files.size(table) - 1);
+    truncate(table, Files.size(table) - 1);
 
     assertRefused(table + " has ");
   }
@@ -305,7 +306,7 @@ final class WalScanTest {
   @Test
   void zerosBehindATableAreNoDamage() throws IOException {
     Path table = newest(NumberedFiles.TABLE);
-    resize(table, Files.size(table) + (64 << 10));
+    truncate(table, Files.size(table) + (64 << 10));
 
     assertThat(reopenExpecting(30 + RECORDS).droppedTailBytes()).isZero();
   }
@@ -328,7 +329,7 @@ final class WalScanTest {
     List<byte[]> edits = edits();
     edits.add(flushOfAnotherTable(edits.getLast(), 77));
     WalWriter.write(manifest, edits);
-    resize(manifest, Files.size(manifest) - 5);
+    truncate(manifest, Files.size(manifest) - 5);
 
     reopenExpecting(30 + RECORDS);
   }
@@ -340,7 +341,7 @@ final class WalScanTest {
       index.compact(IndexFixture.ALL);
     }
     Path manifest = newest(NumberedFiles.MANIFEST);
-    resize(manifest, Files.size(manifest) - 5);
+    truncate(manifest, Files.size(manifest) - 5);
 
     assertRefused("so it lists files that were replaced since");
   }
@@ -348,7 +349,7 @@ final class WalScanTest {
   @Test
   void aTableWithADamagedIndexBlockIsRefused() throws IOException {
     Path table = newest(NumberedFiles.TABLE);
-    IndexFixture.flip(table, Files.size(table) - 55); // before the footer and the block trailer
+    StoreFiles.flip(table, Files.size(table) - 55); // before the footer and the block trailer
 
     assertRefused(table.toString());
   }
@@ -357,7 +358,7 @@ final class WalScanTest {
   void whatAFormerOwnerWritesAfterValidationIsNotSeen(@TempDir Path former) throws IOException {
     Path manifest = newest(NumberedFiles.MANIFEST);
     byte[] whole = Files.readAllBytes(log);
-    resize(log, whole.length / 2);
+    truncate(log, whole.length / 2);
     Path formerLog = Files.createLink(former.resolve("log"), log);
     Path formerManifest = Files.createLink(former.resolve("manifest"), manifest);
     IndexFiles files = scan();
@@ -385,7 +386,7 @@ final class WalScanTest {
     List<byte[]> edits = edits();
     edits.add(edits.size() - 1, flushOfAnotherTable(edits.getLast(), 77));
     WalWriter.write(newest(NumberedFiles.MANIFEST), edits);
-    resize(log, Files.size(log) + 100);
+    truncate(log, Files.size(log) + 100);
     assertThat(closed && IndexFiles.markClosed(store)).isEqualTo(closed);
     IndexFiles files = scan();
 
