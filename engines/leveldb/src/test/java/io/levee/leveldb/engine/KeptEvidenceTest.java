@@ -13,7 +13,7 @@ import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.leveldb.engine.log.KeptFiles;
 import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.engine.salvage.SalvageSample;
-import io.levee.leveldb.engine.salvage.TestSeal;
+import io.levee.leveldb.engine.salvage.SalvageSample.TestSeal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.compatibility.LeveeCommand;
 import io.levee.compatibility.Resources;
+import io.levee.compatibility.fixture.ScriptedXaClient;
 import io.levee.faults.check.Delivery;
 import io.levee.faults.check.Progress;
 import io.levee.faults.cluster.load.Queues;
@@ -13,10 +14,20 @@ import io.levee.ratis.log.ReplicationFormat;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.apache.activemq.command.Command;
+import org.apache.activemq.command.ExceptionResponse;
+import org.apache.activemq.transport.DefaultTransportListener;
+import org.apache.activemq.transport.ResponseCorrelator;
+import org.apache.activemq.transport.Transport;
+import org.apache.activemq.transport.TransportFactory;
+import org.apache.activemq.util.IntSequenceGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -166,5 +177,44 @@ final class RollingUpgradeTest {
     assertThat(LeveeCommand.run("cluster", "status", "--peers", cluster.peers(), "--timeout", 60))
         .contains("Healthy");
     assertThat(LeveeCommand.run("cluster", "verify", "--peers", cluster.peers())).contains("equal");
+  }
+
+  /**
+   * The OpenWire commands of a {@code failover:} client's XA branch, which the client replays if
+   * the reply to its commit is lost. One command number is left out, as for an acknowledgement.
+   */
+  private static final class ReplayedBranch {
+
+    private static final List<String> STEPS =
+        List.of("connect", "session", "producer", "begin", "send", "end", "prepare", "commit");
+
+    private ReplayedBranch() {}
+
+    /** Runs the branch up to its commit, and returns the steps that the broker refused. */
+    static List<String> run(TestBroker broker, boolean replay) throws Exception {
+      Iterator<Command> commands = ScriptedXaClient.commands("replayed", replay, true).iterator();
+
+      IntSequenceGenerator numbers = new IntSequenceGenerator();
+      Transport transport =
+          new ResponseCorrelator(
+              TransportFactory.compositeConnect(URI.create(broker.url())), numbers);
+      transport.setTransportListener(new DefaultTransportListener());
+      transport.start();
+      try {
+        List<String> refused = new ArrayList<>();
+        for (String step : STEPS) {
+          if (step.equals("end")) {
+            numbers.getNextSequenceId();
+          }
+          if (transport.request(commands.next(), (int) TestCluster.TIMEOUT.toMillis())
+              instanceof ExceptionResponse) {
+            refused.add(step);
+          }
+        }
+        return refused;
+      } finally {
+        transport.stop();
+      }
+    }
   }
 }

@@ -12,7 +12,9 @@ import jakarta.jms.XASession;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -281,5 +283,73 @@ final class Client {
 
   private XAResource resource() {
     return ((XASession) session).getXAResource();
+  }
+
+  /** Notes in the trace when a connection meets a condition of an {@link IntendedDifference}. */
+  static final class ConnectionHistory {
+
+    private final Trace trace;
+
+    /** The connection's prepared branches, and whether each acknowledged anything. */
+    private final Map<Xid, Boolean> prepared = new HashMap<>();
+
+    private boolean sent;
+    private boolean sentBeforeReconnect;
+    private boolean received;
+    private boolean reconnected;
+    private boolean receivedBeforeReconnect;
+    private boolean endedElsewhere;
+
+    ConnectionHistory(Trace trace) {
+      this.trace = trace;
+    }
+
+    void sent() {
+      sent = true;
+    }
+
+    void reconnected(boolean hasReceived) {
+      reconnected = true;
+      sentBeforeReconnect |= sent;
+      receivedBeforeReconnect |= hasReceived;
+      if (endedElsewhere) {
+        trace.note(Trace.STALE_REPLAY);
+      }
+    }
+
+    void completing(boolean hasReceived) {
+      if (receivedBeforeReconnect) {
+        trace.note(Trace.RECEIVED_BEFORE_RECONNECT);
+      }
+      if (sentBeforeReconnect) {
+        trace.note(Trace.SENT_BEFORE_RECONNECT);
+      }
+      if (reconnected && !sent && !hasReceived) {
+        trace.note(Trace.EMPTY_AFTER_RECONNECT);
+      }
+      if (hasReceived && prepared.containsValue(true)) {
+        trace.note(Trace.OVERLAP);
+      }
+      received = hasReceived;
+      sent = false;
+      sentBeforeReconnect = false;
+    }
+
+    void committed() {
+      if (received && receivedBeforeReconnect) {
+        trace.note(Trace.RANGE_AFTER_RECONNECT);
+      }
+    }
+
+    void prepared(Xid branch) {
+      prepared.put(branch, received);
+    }
+
+    /** Returns whether the branch was prepared on this connection. */
+    boolean resolved(Xid branch, boolean byOwner) {
+      boolean own = prepared.remove(branch) != null;
+      endedElsewhere |= own && !byOwner;
+      return own;
+    }
   }
 }

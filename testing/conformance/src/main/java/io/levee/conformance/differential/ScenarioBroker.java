@@ -1,21 +1,31 @@
 package io.levee.conformance.differential;
 
 import io.levee.conformance.differential.Scenario.Setting;
+import jakarta.jms.JMSException;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.activemq.advisory.AdvisorySupport;
 import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DestinationInterceptor;
+import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.QueueMessageReference;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.policy.IndividualDeadLetterStrategy;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
@@ -28,6 +38,9 @@ import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
 import org.apache.activemq.broker.scheduler.JobScheduler;
 import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ConnectionInfo;
+import org.apache.activemq.command.MessageDispatch;
+import org.apache.activemq.store.MessageStore;
 
 /** The broker of one run. It keeps its data directory across restarts. */
 final class ScenarioBroker {
@@ -209,5 +222,128 @@ final class ScenarioBroker {
     VirtualDestinationInterceptor interceptor = new VirtualDestinationInterceptor();
     interceptor.setVirtualDestinations(new VirtualDestination[] {topic, forwarded});
     return interceptor;
+  }
+
+  /**
+   * A plug-in that tracks which clients are connected and which were sent a message, and awaits
+   * dead letters.
+   */
+  static final class BrokerProbe extends BrokerPluginSupport {
+
+    private record DeadLetter(MessageStore source, Destination target, long enqueues) {}
+
+    private final AtomicReference<DeadLetter> lastDeadLetter = new AtomicReference<>();
+    private final Set<String> connected = ConcurrentHashMap.newKeySet();
+    private final Set<String> dispatchedTo = ConcurrentHashMap.newKeySet();
+
+    @Override
+    public void addConnection(ConnectionContext context, ConnectionInfo info) throws Exception {
+      super.addConnection(context, info);
+      connected.add(info.getClientId());
+    }
+
+    @Override
+    public void removeConnection(ConnectionContext context, ConnectionInfo info, Throwable error)
+        throws Exception {
+      super.removeConnection(context, info, error);
+      connected.remove(info.getClientId());
+    }
+
+    @Override
+    public void preProcessDispatch(MessageDispatch dispatch) {
+      dispatchedTo.add(dispatch.getConsumerId().getConnectionId());
+      super.preProcessDispatch(dispatch);
+    }
+
+    /** A virtual topic fans out in this order, which is otherwise that of identity hashes. */
+    @Override
+    public Set<Destination> getDestinations(ActiveMQDestination pattern) {
+      Set<Destination> sorted = new TreeSet<>(Comparator.comparing(Destination::getName));
+      sorted.addAll(super.getDestinations(pattern));
+      return sorted;
+    }
+
+    /** Levee commits dead letters later, and keeps their order only for each source. */
+    @Override
+    public boolean sendToDeadLetterQueue(
+        ConnectionContext context,
+        MessageReference message,
+        Subscription consumer,
+        Throwable cause) {
+      try {
+        awaitDeadLetter();
+      } catch (Exception e) {
+        throw new IllegalStateException(e);
+      }
+      boolean sent = super.sendToDeadLetterQueue(context, message, consumer, cause);
+      Destination source = (Destination) message.getRegionDestination();
+      boolean batched = message instanceof QueueMessageReference || consumer != null;
+      if (sent && batched && source.getMessageStore() != null) {
+        ActiveMQDestination name =
+            source.getDeadLetterStrategy().getDeadLetterQueueFor(message.getMessage(), consumer);
+        Destination target = getDestinationMap().get(name);
+        lastDeadLetter.set(new DeadLetter(source.getMessageStore(), target, enqueues(target)));
+      }
+      return sent;
+    }
+
+    /** Waits until the last dead letter is in its queue. */
+    void awaitDeadLetter() throws Exception {
+      DeadLetter last = lastDeadLetter.getAndSet(null);
+      if (last != null) {
+        last.source().getMessageCount(); // submits the commit
+        Destination target = last.target();
+        while (target instanceof DestinationFilter filter) {
+          target = filter.getNext();
+        }
+        Field sends = Queue.class.getDeclaredField("pendingSends");
+        sends.setAccessible(true);
+        AtomicInteger pending = (AtomicInteger) sends.get(target);
+        // An open transaction can have a pending send too.
+        Await.until(() -> pending.get() == 0 || enqueues(last.target()) > last.enqueues());
+        target.wakeup(); // the thread that has added the message may be slower
+      }
+    }
+
+    private static long enqueues(Destination queue) {
+      return queue.getDestinationStatistics().getEnqueues().getCount();
+    }
+
+    boolean isConnected(String clientId) {
+      return connected.contains(clientId);
+    }
+
+    /** Returns whether the connection was sent a message since the last call. */
+    boolean pollDispatched(String connectionId) {
+      return dispatchedTo.remove(connectionId);
+    }
+  }
+
+  /**
+   * Lets one client at a time talk to the broker. Clients reject expired messages and duplicates on
+   * arrival, and those acknowledgements would otherwise race with each other and with dispatch.
+   */
+  static final class Network {
+
+    private Link active;
+
+    /**
+     * Waits until the active client is idle, then holds its requests and passes those of another.
+     */
+    void activate(Link link) throws JMSException {
+      if (active != link) {
+        pause();
+        active = link;
+        link.relay().holdRequests(false);
+      }
+    }
+
+    void pause() throws JMSException {
+      if (active != null) {
+        active.flush();
+        active.relay().holdRequests(true);
+        active = null;
+      }
+    }
   }
 }

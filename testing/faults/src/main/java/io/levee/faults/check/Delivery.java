@@ -3,7 +3,7 @@ package io.levee.faults.check;
 import io.levee.faults.harness.Check;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Run;
-import io.levee.faults.harness.Tally;
+import io.levee.faults.harness.Run.Tally;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;

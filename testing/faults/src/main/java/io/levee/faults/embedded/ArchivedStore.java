@@ -1,9 +1,9 @@
 package io.levee.faults.embedded;
 
-import io.levee.faults.archive.ArchiveFault;
 import io.levee.faults.archive.ArchiveOracle;
+import io.levee.faults.archive.ArchiveOracle.Ledger;
 import io.levee.faults.archive.ArchiveVolume;
-import io.levee.faults.archive.Ledger;
+import io.levee.faults.archive.ArchiveVolume.ArchiveFault;
 import io.levee.faults.check.Stores;
 import io.levee.faults.embedded.child.Contents;
 import io.levee.faults.embedded.child.Settings.Setting;

@@ -1,6 +1,6 @@
 package io.levee.faults.embedded;
 
-import io.levee.faults.archive.ArchiveFault;
+import io.levee.faults.archive.ArchiveVolume.ArchiveFault;
 import io.levee.faults.archive.DamagedFile;
 import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.harness.Fault;

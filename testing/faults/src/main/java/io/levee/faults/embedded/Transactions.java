@@ -1,7 +1,9 @@
 package io.levee.faults.embedded;
 
 import io.levee.faults.check.Prefix.Cell;
+import io.levee.faults.embedded.RawFiles.Kind;
 import io.levee.faults.embedded.child.Names;
+import io.levee.faults.embedded.child.Settings;
 import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Run;
@@ -11,9 +13,13 @@ import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
 import io.levee.faults.system.Directories;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
@@ -177,5 +183,61 @@ public final class Transactions implements Workload {
         .filter(file -> !file.endsWith("levee.ballast"))
         .mapToLong(file -> file.toFile().length())
         .sum();
+  }
+
+  /** Watches the files of a running store for signs of age. */
+  private static final class Ageing {
+
+    enum Sign {
+      /** The index holds a value that was written to stay in the commit log. */
+      VALUES_MOVED,
+      SEGMENTS_FREED,
+      SEGMENTS_REUSED,
+      TABLES_COMPACTED
+    }
+
+    private final Settings settings;
+    private final Set<Sign> signs = EnumSet.noneOf(Sign.class);
+    private final Set<String> tables = new HashSet<>();
+
+    Ageing(Settings settings) {
+      this.settings = settings;
+    }
+
+    void observe(Path store) throws IOException {
+      RawFiles raw = RawFiles.parse(store);
+      note(Sign.VALUES_MOVED, raw.copies().stream().anyMatch(this::isMoved));
+      note(Sign.SEGMENTS_REUSED, raw.hasReusedSegment());
+      note(Sign.TABLES_COMPACTED, !raw.files(Kind.TABLE).containsAll(tables));
+      tables.addAll(raw.files(Kind.TABLE));
+      int newest =
+          raw.files(Kind.SEGMENT).stream()
+              .mapToInt(name -> Integer.parseInt(name.replace("segment-", "")))
+              .max()
+              .orElse(0);
+      note(Sign.SEGMENTS_FREED, raw.files(Kind.SEGMENT).size() < newest);
+    }
+
+    private void note(Sign sign, boolean present) {
+      if (present) {
+        signs.add(sign);
+      }
+    }
+
+    private boolean isMoved(Copy copy) {
+      return copy.key().startsWith("2")
+          && copy.value().length >= settings.get(Setting.LOG_VALUE_BYTES)
+          && (Kind.TABLE.matches(copy.file()) || Kind.INDEX_LOG.matches(copy.file()));
+    }
+
+    Set<Sign> signs() {
+      return signs;
+    }
+
+    /** Returns whether the store shows every sign that its options allow. */
+    boolean isComplete() {
+      boolean logsValues = settings.get(Setting.LOG_VALUE_BYTES) != Settings.NO_LOGGED_VALUES;
+      return signs.size() == Sign.values().length - (logsValues ? 0 : 1);
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.levee.faults.harness;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
+import io.levee.faults.harness.Run.Tally;
 import io.levee.faults.history.Entry;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;

@@ -11,6 +11,7 @@ import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Round;
 import io.levee.faults.harness.Run;
 import io.levee.faults.history.Finding;
+import io.levee.faults.shared.SharedPair.ExportWatcher;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

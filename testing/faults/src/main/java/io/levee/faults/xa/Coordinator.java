@@ -5,8 +5,12 @@ import com.arjuna.ats.arjuna.common.CoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.CoreEnvironmentBeanException;
 import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.RecoveryEnvironmentBean;
+import com.arjuna.ats.arjuna.common.Uid;
+import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
 import com.arjuna.ats.arjuna.recovery.RecoveryManager;
 import com.arjuna.ats.arjuna.recovery.RecoveryModule;
+import com.arjuna.ats.arjuna.state.OutputObjectState;
+import com.arjuna.ats.internal.arjuna.objectstore.ShadowNoFileLockStore;
 import com.arjuna.ats.internal.arjuna.recovery.AtomicActionRecoveryModule;
 import com.arjuna.ats.internal.jta.recovery.arjunacore.JTANodeNameXAResourceOrphanFilter;
 import com.arjuna.ats.internal.jta.recovery.arjunacore.JTATransactionLogXAResourceOrphanFilter;
@@ -16,6 +20,8 @@ import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import io.levee.dtx.narayana.NamedResource;
 import io.levee.dtx.narayana.ResourceNames;
 import io.levee.faults.system.Child;
+import io.levee.faults.xa.Moment.Step;
+import io.levee.faults.xa.OrderTransaction.Manager;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
@@ -133,5 +139,34 @@ final class Coordinator implements Manager {
       }
     }
     return recovery;
+  }
+
+  /**
+   * The coordinator's log on disk, which tells before and after it notes or removes a decision.
+   * Public because Narayana makes it from its name.
+   */
+  public static final class HaltingLog extends ShadowNoFileLockStore {
+
+    /** Called by Narayana. */
+    public HaltingLog(ObjectStoreEnvironmentBean settings) throws ObjectStoreException {
+      super(settings);
+    }
+
+    @Override
+    public boolean write_committed(Uid id, String type, OutputObjectState state)
+        throws ObjectStoreException {
+      Halt.at(Moment.before(Step.LOG_WRITE));
+      boolean written = super.write_committed(id, type, state);
+      Halt.at(Moment.after(Step.LOG_WRITE));
+      return written;
+    }
+
+    @Override
+    public boolean remove_committed(Uid id, String type) throws ObjectStoreException {
+      Halt.at(Moment.before(Step.LOG_REMOVAL));
+      boolean removed = super.remove_committed(id, type);
+      Halt.at(Moment.after(Step.LOG_REMOVAL));
+      return removed;
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.levee.faults.history.History;
 import io.levee.faults.history.Item;
 import io.levee.faults.system.Child;
 import io.levee.faults.xa.OrderTransaction.Ending;
+import io.levee.faults.xa.OrderTransaction.Manager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import io.levee.faults.history.Body;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.faults.history.Item;
+import io.levee.faults.xa.OrderTransaction.Messages;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;

@@ -12,6 +12,8 @@ import io.levee.faults.xa.LeaderKill.Role;
 import io.levee.faults.xa.Moment.Step;
 import io.levee.faults.xa.Moment.When;
 import io.levee.faults.xa.OrderTransaction.Ending;
+import io.levee.faults.xa.OrderTransaction.Manager;
+import io.levee.faults.xa.OrderTransaction.Messages;
 import io.levee.faults.xa.OrderTransaction.Work;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;

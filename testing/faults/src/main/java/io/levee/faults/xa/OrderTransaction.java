@@ -18,6 +18,7 @@ import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import javax.transaction.xa.XAResource;
 
 /** One XA transaction: receives an order, inserts its row and sends its invoice. */
@@ -300,5 +302,39 @@ final class OrderTransaction {
 
   private void write(Event event, String detail) {
     client.history().write(client.name(), id, event, detail);
+  }
+
+  /** The API through which one thread begins and ends transactions, and reaches the database. */
+  interface Manager {
+
+    /** Runs {@code task} in a new transaction, which commits unless the task throws. */
+    void transact(int timeoutSeconds, Child.Task task) throws Exception;
+
+    /** Returns whether an exception from a commit says that the transaction was rolled back. */
+    default boolean meansRollback(Exception error) {
+      return error instanceof RollbackException;
+    }
+
+    Transaction transaction() throws SystemException;
+
+    /** Returns a connection that takes part in the transaction. */
+    Connection connect() throws Exception;
+
+    /** Is called before the transaction ends. */
+    default void release(Connection connection) throws SQLException {}
+  }
+
+  /** One thread's session with the message store, in distributed transactions. */
+  interface Messages {
+
+    XAResource resource();
+
+    /** Takes an order, or nothing if none comes in time. {@code notes} go to the history. */
+    Optional<Item> receive(Consumer<String> notes) throws Exception;
+
+    void send(Item invoice, int bytes, Consumer<String> notes) throws Exception;
+
+    /** Offers the order of a transaction that has rolled back again, unless a broker does that. */
+    default void rolledBack() {}
   }
 }

@@ -6,6 +6,7 @@ import io.levee.dtx.XaSession;
 import io.levee.engine.Engine;
 import io.levee.faults.history.Body;
 import io.levee.faults.history.Item;
+import io.levee.faults.xa.OrderTransaction.Messages;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.Bytes;

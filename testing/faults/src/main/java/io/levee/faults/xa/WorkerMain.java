@@ -7,6 +7,8 @@ import io.levee.faults.history.History;
 import io.levee.faults.system.Child;
 import io.levee.faults.xa.Moment.Step;
 import io.levee.faults.xa.OrderTransaction.Ending;
+import io.levee.faults.xa.OrderTransaction.Manager;
+import io.levee.faults.xa.OrderTransaction.Messages;
 import io.levee.narayana.Narayana;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;

@@ -2,7 +2,7 @@ package io.levee.faults.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.faults.harness.Tally;
+import io.levee.faults.harness.Run.Tally;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.HistoryCase;
 import io.levee.faults.history.Item;

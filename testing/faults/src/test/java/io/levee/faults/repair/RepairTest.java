@@ -3,6 +3,7 @@ package io.levee.faults.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.faults.ShortCampaign;
+import io.levee.faults.repair.Repair.RemainingCopies;
 import io.levee.faults.system.Damage;
 import io.levee.faults.system.Directories;
 import io.levee.leveldb.StoreOptions;

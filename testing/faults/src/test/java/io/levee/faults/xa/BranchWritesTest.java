@@ -6,6 +6,7 @@ import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.ForwardingEngine;
+import io.levee.faults.xa.Halt.BranchWrites;
 import io.levee.faults.xa.Moment.Step;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;

@@ -9,6 +9,8 @@ import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import io.levee.store.SubscriptionInfo;
+import io.levee.testkit.StoreLimits;
+import io.levee.testkit.model.ModelSubscriptions.ModelSubscription;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -202,5 +204,32 @@ final class ModelDestination {
         .filter(message ->
             !state.isHeld(message.position())
                 && !state.isHeld(destination, name, message.position().sequence()));
+  }
+
+  /**
+   * A job that is not in its queue yet. {@code body} is the whole body, also if it was streamed.
+   */
+  record ModelDelayedJob(
+      long dueAtMillis, long number, Message message, Bytes body, long storedAtMillis) {
+
+    DelayedJob.Key key() {
+      return new DelayedJob.Key(dueAtMillis, number);
+    }
+
+    DelayedJob listed(StoreLimits limits) {
+      return new DelayedJob(
+          key(),
+          message.lane(),
+          message.header(),
+          Optional.of(body).filter(bytes -> bytes.size() <= limits.inlineBodyBytes()),
+          body.size(),
+          message.identity(),
+          message.expiresAtMillis(),
+          storedAtMillis);
+    }
+
+    long countedBytes() {
+      return (long) message.header().size() + body.size();
+    }
   }
 }

@@ -9,6 +9,7 @@ import io.levee.store.DiskUse;
 import io.levee.store.PageRequest;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicMessage;
+import io.levee.testkit.model.ModelDtx.ModelBranch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

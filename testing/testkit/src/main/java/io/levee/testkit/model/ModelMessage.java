@@ -2,6 +2,7 @@ package io.levee.testkit.model;
 
 import io.levee.store.Bytes;
 import io.levee.store.DeadLetter;
+import io.levee.store.Destination;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
@@ -89,4 +90,8 @@ record ModelMessage(
         from.atMillis(),
         from.redeliveries());
   }
+
+  /** Where a dead letter came from first, and how it got into its channel. */
+  record ModelOrigin(
+      Destination destination, long sequence, String reason, long atMillis, int redeliveries) {}
 }

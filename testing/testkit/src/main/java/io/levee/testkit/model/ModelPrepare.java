@@ -19,6 +19,8 @@ import io.levee.store.topic.DelayedAppend;
 import io.levee.store.topic.DelayedMessage;
 import io.levee.store.topic.Delivery;
 import io.levee.store.topic.TopicMessage;
+import io.levee.testkit.model.ModelDtx.ModelPromise;
+import io.levee.testkit.model.ModelSubscriptions.ModelSubscription;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

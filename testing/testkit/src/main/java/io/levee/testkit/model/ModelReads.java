@@ -8,6 +8,7 @@ import static io.levee.testkit.model.ModelCommit.refuseUnless;
 import io.levee.store.Bytes;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.TopicPage;
+import io.levee.testkit.model.ModelTopicView.ModelReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

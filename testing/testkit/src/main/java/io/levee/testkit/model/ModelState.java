@@ -13,6 +13,8 @@ import io.levee.store.Destination;
 import io.levee.store.Position;
 import io.levee.store.StoreException;
 import io.levee.store.topic.GroupOptions;
+import io.levee.testkit.model.ModelDtx.ModelBranch;
+import io.levee.testkit.model.ModelDtx.ModelPromise;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -47,6 +47,8 @@ import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Topics;
 import io.levee.store.worker.StreamedBodies;
 import io.levee.testkit.StoreLimits;
+import io.levee.testkit.model.ModelDtx.ModelBranch;
+import io.levee.testkit.model.ModelLeases.ModelIsolation;
 import java.io.InputStream;
 import java.time.InstantSource;
 import java.util.ArrayList;

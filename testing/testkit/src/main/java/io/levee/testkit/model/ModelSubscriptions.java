@@ -15,6 +15,7 @@ import io.levee.store.StoredMessage;
 import io.levee.store.SubscriptionInfo;
 import io.levee.store.Subscriptions;
 import io.levee.testkit.StoreLimits;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -111,5 +112,23 @@ final class ModelSubscriptions implements Subscriptions {
   private Stream<ModelMessage> shown(Destination topic, Bytes name) {
     ModelState now = model.state();
     return now.find(topic).stream().flatMap(found -> found.shown(name, now));
+  }
+
+  /** A subscription of the model: it has settled all up to {@code after}, and {@code settled}. */
+  record ModelSubscription(Bytes data, long after, Set<Long> settled) {
+
+    ModelSubscription {
+      settled = Set.copyOf(settled);
+    }
+
+    boolean waitsFor(long sequence) {
+      return sequence > after && !settled.contains(sequence);
+    }
+
+    ModelSubscription settling(long sequence) {
+      Set<Long> more = new HashSet<>(settled);
+      more.add(sequence);
+      return new ModelSubscription(data, after, more);
+    }
   }
 }

@@ -2,7 +2,9 @@ package io.levee.testkit.model;
 
 import static io.levee.store.StoreException.Code.GROUP_EXISTS;
 import static io.levee.store.StoreException.Code.INTERRUPTED;
+import static io.levee.store.StoreException.Code.NAME_TOO_LONG;
 import static io.levee.store.StoreException.Code.POSITION_OUT_OF_RANGE;
+import static io.levee.testkit.model.ModelCommit.refuseUnless;
 
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
@@ -23,6 +25,7 @@ import io.levee.store.topic.TopicInfo;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicPage;
 import io.levee.store.topic.Visibility;
+import io.levee.testkit.model.ModelTopic.ModelProducer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -193,5 +196,58 @@ record ModelTopicView(ModelStore model, String name) implements Topic {
     ModelGroupView found = new ModelGroupView(model, name, group);
     found.info();
     return found;
+  }
+
+  /** A named reader of the model. */
+  record ModelReader(ModelStore model, String topic, String name) implements NamedReader {
+
+    @Override
+    public long position() {
+      ModelTopic now = model.topic(topic);
+      return now.reader(name).orElseGet(() -> now.firstHeld(model.nowMillis()) - 1);
+    }
+
+    @Override
+    public TopicPage read(int limit) {
+      boolean interrupted = Thread.interrupted();
+      try {
+        return model.transact(transaction -> transaction.read(topic, name, limit));
+      } finally {
+        if (interrupted) {
+          Thread.currentThread().interrupt();
+        }
+      }
+    }
+
+    @Override
+    public void seek(Seek to) {
+      model.change(next -> {
+        ModelTopic now = next.topic(topic);
+        long position = now.resolve(to, model.nowMillis());
+        requireNoGroup(now, name);
+        refuseUnless(position <= now.last, POSITION_OUT_OF_RANGE, to);
+        checkName(model, name);
+        next.requireFree("reader", topic, name);
+        return now.readers.put(name, position);
+      });
+    }
+
+    static void requireNoGroup(ModelTopic topic, String name) {
+      refuseUnless(!topic.groups.containsKey(name), GROUP_EXISTS, name);
+    }
+
+    static void checkName(ModelStore model, String name) {
+      int size = Bytes.utf8(name).size();
+      refuseUnless(size <= model.limits().maxNameBytes(), NAME_TOO_LONG, name);
+    }
+
+    @Override
+    public boolean remove() {
+      return model.change(next -> {
+        requireNoGroup(next.topic(topic), name);
+        next.requireFree("reader", topic, name);
+        return next.topic(topic).readers.remove(name) != null;
+      });
+    }
   }
 }

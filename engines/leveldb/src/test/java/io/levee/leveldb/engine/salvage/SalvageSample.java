@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 
 /** The files of a small store with sealed values, and a model of what it holds. */
 public final class SalvageSample {
@@ -241,5 +242,27 @@ public final class SalvageSample {
 
   private static boolean contains(KeyRange range, String key) {
     return range.contains(key.getBytes(US_ASCII));
+  }
+
+  /** A checksum of key and value at the end of a value, as the store gives the salvage one. */
+  public static final class TestSeal {
+
+    private TestSeal() {}
+
+    static byte[] close(byte[] key, byte[] value) {
+      CRC32C crc = new CRC32C();
+      crc.update(key);
+      crc.update(value);
+      return ByteBuffer.allocate(value.length + Integer.BYTES)
+          .put(value)
+          .putInt((int) crc.getValue())
+          .array();
+    }
+
+    public static boolean isIntact(byte[] key, byte[] stored) {
+      return stored.length >= Integer.BYTES
+          && Arrays.equals(
+              stored, close(key, Arrays.copyOf(stored, stored.length - Integer.BYTES)));
+    }
   }
 }

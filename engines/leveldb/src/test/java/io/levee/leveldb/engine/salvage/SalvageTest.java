@@ -16,6 +16,7 @@ import io.levee.leveldb.engine.StoreFiles;
 import io.levee.leveldb.engine.TestStore;
 import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.leveldb.engine.salvage.SalvageSample.Outcome;
+import io.levee.leveldb.engine.salvage.SalvageSample.TestSeal;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.archive.ArchiveFault;
 import io.levee.faults.archive.ArchiveOracle;
 import io.levee.faults.archive.ArchiveVolume;
+import io.levee.faults.archive.ArchiveVolume.ArchiveFault;
 import io.levee.faults.archive.DamagedFile;
 import io.levee.faults.cluster.Brokers;
 import io.levee.faults.cluster.Recovery;

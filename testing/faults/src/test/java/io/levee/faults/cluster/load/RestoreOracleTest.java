@@ -2,7 +2,8 @@ package io.levee.faults.cluster.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.faults.archive.Ledger.Moment;
+import io.levee.faults.archive.ArchiveOracle.Ledger.Moment;
+import io.levee.faults.cluster.load.Queues.RestoreOracle;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Item;
 import io.levee.faults.history.Operation;
