@@ -36,7 +36,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,6 +50,7 @@ final class ConsumerWorkersTest {
   private static final Destination JOBS = Destination.queue("jobs");
   private static final Destination RESULTS = Destination.queue("results");
 
+  @AutoClose
   private final MessageStore store = MemoryStores.open(new MemoryDisk(), StoreOptions.DEFAULT);
 
   @BeforeEach
@@ -57,11 +58,6 @@ final class ConsumerWorkersTest {
     store.declare(JOBS);
     store.declare(RESULTS);
     put(store, JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   @ParameterizedTest

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,18 +40,13 @@ class StoreMetersTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
   @TempDir private Path directory;
-  private MessageStore store;
+  @AutoClose private MessageStore store;
 
   @BeforeEach
   void open() {
     store = LevelDbMessageStore.open(directory.resolve("store"), StoreOptions.DEFAULT);
     store.declare(ORDERS);
     new StoreMeters(store).bindTo(registry);
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   @Test

@@ -13,7 +13,7 @@ import io.levee.testkit.MemoryEngine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** What a broker hears when the store refuses or fails. */
@@ -23,15 +23,12 @@ final class StoreGateTest {
 
   private final List<IOException> reported = new ArrayList<>();
   private final FaultyEngine engine = new FaultyEngine(MemoryEngine.open());
+
+  @AutoClose
   private final StoreGate gate =
       new StoreGate(
           LevelDbMessageStore.open(engine, StoreOptions.DEFAULT.withDiskReserveBytes(0)),
           reported::add);
-
-  @AfterEach
-  void close() {
-    gate.close();
-  }
 
   @Test
   void aRefusalIsThrownWithItsReasonAndNotReported() {

@@ -22,7 +22,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,10 +48,13 @@ final class OneWayAcksTest {
   private final List<IOException> reported = new ArrayList<>();
   private final FaultyEngine engine = new FaultyEngine(MemoryEngine.open());
   private final Disk disk = new Disk(engine);
+
+  @AutoClose
   private final StoreGate gate =
       new StoreGate(
           LevelDbMessageStore.open(disk, StoreOptions.DEFAULT.withDiskReserveBytes(1_000)),
           reported::add);
+
   private final CommitsInFlight inFlight = new CommitsInFlight(gate);
   private final OneWayAcks acknowledgements = new OneWayAcks(gate, inFlight);
   private final List<Position> stored = new ArrayList<>();
@@ -64,11 +67,6 @@ final class OneWayAcksTest {
       transaction.enqueue(ORDERS, Message.of(Bytes.EMPTY, Bytes.utf8("m" + number)));
       stored.add(transaction.commit().outcomes().get(0).position().orElseThrow());
     }
-  }
-
-  @AfterEach
-  void close() {
-    gate.close();
   }
 
   private void take(int number) throws IOException {

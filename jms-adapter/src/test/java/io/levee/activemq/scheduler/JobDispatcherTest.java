@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.activemq.transaction.LocalTransaction;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,16 +44,11 @@ final class JobDispatcherTest {
   private final List<String> refusedCommits = new CopyOnWriteArrayList<>();
   private boolean destinationIsFull = true;
 
-  private MessageStore store;
+  @AutoClose private MessageStore store;
 
   @BeforeEach
   void open(@TempDir Path directory) {
     store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT.withDiskReserveBytes(0));
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   /** The first job waits for room, and then repeats once. */

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,19 +32,16 @@ final class LargeGroupTest {
   private static final Destination QUEUE = Destination.queue("orders");
   private static final int BODY_BYTES = (int) CommitQueue.LARGE_GROUP_BYTES / 2;
 
+  @AutoClose
   private final LevelDbMessageStore store =
       LevelDbMessageStore.open(MemoryEngine.open(), StoreOptions.DEFAULT.withDiskReserveBytes(0));
+
   private final List<Thread> threads = new ArrayList<>();
 
   @BeforeEach
   void declareQueue() {
     store.declare(QUEUE);
     AdapterHooks.makeWritesUninterruptible(store);
-  }
-
-  @AfterEach
-  void closeStore() {
-    store.close();
   }
 
   @Test

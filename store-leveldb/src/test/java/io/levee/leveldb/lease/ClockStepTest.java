@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -52,12 +52,7 @@ class ClockStepTest {
   private final AtomicLong offsetMillis = new AtomicLong();
   private final InstantSource clock = () -> Instant.now().plusMillis(offsetMillis.get());
   private final MemoryDisk disk = new MemoryDisk();
-  private MessageStore store = open();
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
+  @AutoClose private MessageStore store = open();
 
   @Test
   void aStepForwardDoesNotFailARunningJob() {

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class MeasuredEngineTest {
@@ -35,15 +35,10 @@ class MeasuredEngineTest {
   private long stepMillis; // how much time passes whenever somebody looks at it
   private final Measures measures =
       new Measures(MemoryEngine.open(new MemoryDisk()), () -> Instant.EPOCH, this::tick);
-  private final Engine engine = measures.engine();
+  @AutoClose private final Engine engine = measures.engine();
 
   private long tick() {
     return nowNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(stepMillis));
-  }
-
-  @AfterEach
-  void close() {
-    engine.close();
   }
 
   @Test

@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +54,7 @@ class PlannerTest {
   private static final Position FIRST = new Position(1, 0, 1);
   private static final long NOW = 1_000;
 
-  private final Engine engine = MemoryEngine.open();
+  @AutoClose private final Engine engine = MemoryEngine.open();
   private final Image image = new Image(HeadRecord.FIRST, 10);
   private final PendingView pending = new PendingView(engine);
 
@@ -71,11 +71,6 @@ class PlannerTest {
     accept(prepare(PREPARED, List.of(enqueue(OTHER, 77))));
     accept(prepare(FORCED, List.of(enqueue(OTHER, 78))));
     accept(new Intent.RollbackBranch(FORCED, true));
-  }
-
-  @AfterEach
-  void close() {
-    engine.close();
   }
 
   static Stream<Intent> everyIntent() {

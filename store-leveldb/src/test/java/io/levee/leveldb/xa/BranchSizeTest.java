@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +35,7 @@ class BranchSizeTest {
   private static final Destination BILLS = Destination.queue("bills");
   private static final BranchId ONE = new BranchId(1, Bytes.utf8("one"), Bytes.EMPTY);
 
-  private MessageStore store;
+  @AutoClose private MessageStore store;
 
   @BeforeEach
   void open() {
@@ -48,11 +48,6 @@ class BranchSizeTest {
                 .withHousekeepingIntervalMillis(0));
     store.declare(ORDERS);
     store.declare(BILLS);
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   private List<Position> put(int count, int headerBytes, int producerBytes) {

@@ -18,7 +18,7 @@ import io.levee.testkit.contract.Commits;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +29,7 @@ final class PreparedCacheTest {
   private static final Destination QUEUE = Destination.queue("orders");
 
   private final AtomicInteger reads = new AtomicInteger();
-  private MessageStore store;
+  @AutoClose private MessageStore store;
 
   @BeforeEach
   void open(@TempDir Path directory) {
@@ -45,11 +45,6 @@ final class PreparedCacheTest {
         };
     store = LevelDbMessageStore.open(counting, NO_UPKEEP);
     store.declare(QUEUE);
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   @Test

@@ -23,7 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +39,8 @@ final class TracingTest {
 
   private final List<MutableSpan> spans = new CopyOnWriteArrayList<>();
   private final List<String> tracesInJobs = new CopyOnWriteArrayList<>();
+
+  @AutoClose
   private final Tracing brave =
       Tracing.newBuilder()
           .propagationFactory(new W3CPropagation())
@@ -52,6 +54,7 @@ final class TracingTest {
                 }
               })
           .build();
+
   private final Tracer tracer =
       new BraveTracer(brave.tracer(), new BraveCurrentTraceContext(brave.currentTraceContext()));
   private final ObservationRegistry registry = ObservationRegistry.create();
@@ -67,11 +70,6 @@ final class TracingTest {
                 new PropagatingReceiverTracingObservationHandler<>(tracer, propagator),
                 new PropagatingSenderTracingObservationHandler<>(tracer, propagator),
                 new DefaultTracingObservationHandler(tracer)));
-  }
-
-  @AfterEach
-  void close() {
-    brave.close();
   }
 
   final class Listeners {
