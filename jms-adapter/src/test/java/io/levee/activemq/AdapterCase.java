@@ -1,22 +1,17 @@
 package io.levee.activemq;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gives each test a started adapter on an empty directory. */
 public abstract class AdapterCase {
 
-  protected StartedAdapter started;
+  @AutoClose protected StartedAdapter started;
 
   @BeforeEach
   protected final void startAdapter(@TempDir Path directory) throws Exception {
     started = new StartedAdapter(directory);
-  }
-
-  @AfterEach
-  protected final void stopAdapter() {
-    started.close();
   }
 }

@@ -4,6 +4,7 @@ import static io.levee.cli.BranchStore.commit;
 import static io.levee.cli.BranchStore.message;
 import static io.levee.cli.transfer.Transfers.OPTIONS;
 import static io.levee.cli.transfer.Transfers.fail;
+import static io.levee.cli.transfer.Transfers.importLines;
 import static io.levee.cli.transfer.Transfers.records;
 import static io.levee.cli.transfer.Transfers.renumbered;
 import static io.levee.cli.transfer.Transfers.succeed;
@@ -213,16 +214,14 @@ final class DelayedJobsTest {
 
   @Test
   void onlyAQueueThatRefusesExpiredMessagesChangesTheirStoredTime() throws IOException {
-    succeed(
-        "import",
-        write(
-            root,
-            "{'type':'destination','destination':'keeps','options':{'lanes':1,'expiry':'keep'}}",
-            "{'type':'destination','destination':'work','options':{'lanes':1,'expiry':'discard'}}",
-            "{'type':'entry','destination':'keeps','storedAt':900,'expiration':500}",
-            "{'type':'entry','destination':'work','storedAt':900,'expiration':1}",
-            job(",'storedAt':900,'expiration':500")),
-        source());
+    importLines(
+        root,
+        source(),
+        "{'type':'destination','destination':'keeps','options':{'lanes':1,'expiry':'keep'}}",
+        "{'type':'destination','destination':'work','options':{'lanes':1,'expiry':'discard'}}",
+        "{'type':'entry','destination':'keeps','storedAt':900,'expiration':500}",
+        "{'type':'entry','destination':'work','storedAt':900,'expiration':1}",
+        job(",'storedAt':900,'expiration':500"));
 
     assertThat(exportOf("keeps")).contains("\"storedAt\":900");
     assertThat(exportOf("work")).contains("\"expiration\":2", "\"storedAt\":499");
@@ -411,14 +410,12 @@ final class DelayedJobsTest {
               "Nothing was imported");
     }
 
-    succeed(
-        "import",
-        write(
-            root,
-            "{'type':'delayed-entry','destination':'work','dueAt':1900000000000}",
-            "{'type':'delayed-entry','destination':'work','dueAt':'1970-01-22T23:46:40Z'}",
-            "{'type':'delayed-entry','destination':'work','dueAt':0}"),
-        source());
+    importLines(
+        root,
+        source(),
+        "{'type':'delayed-entry','destination':'work','dueAt':1900000000000}",
+        "{'type':'delayed-entry','destination':'work','dueAt':'1970-01-22T23:46:40Z'}",
+        "{'type':'delayed-entry','destination':'work','dueAt':0}");
   }
 
   @Test
@@ -447,10 +444,11 @@ final class DelayedJobsTest {
 
   @Test
   void kahaDbRefusesTheDelaysOfABrokersQueue() throws IOException {
-    succeed(
-        "import",
-        write(root, "{'destination':'work','body':'b','retryAt':'2999-01-01T00:00:00Z'}", job("")),
-        source());
+    importLines(
+        root,
+        source(),
+        "{'destination':'work','body':'b','retryAt':'2999-01-01T00:00:00Z'}",
+        job(""));
     Path kahaDb = root.resolve("kahadb");
 
     assertThat(fail("export", source(), "--kahadb", kahaDb))

@@ -1,6 +1,7 @@
 package io.levee.cli.transfer;
 
 import static io.levee.cli.transfer.Transfers.fail;
+import static io.levee.cli.transfer.Transfers.importLines;
 import static io.levee.cli.transfer.Transfers.records;
 import static io.levee.cli.transfer.Transfers.succeed;
 import static io.levee.cli.transfer.Transfers.write;
@@ -45,14 +46,12 @@ final class ExportTest {
   @BeforeEach
   void createStore() throws IOException {
     store = root.resolve("data");
-    succeed(
-        "import",
-        write(
-            root,
-            "{'destination':'a','body':'1'}",
-            "{'destination':'b','body':'2'}",
-            "{'type':'job','destination':'later','body':'3','delay':99999999}"),
-        store);
+    importLines(
+        root,
+        store,
+        "{'destination':'a','body':'1'}",
+        "{'destination':'b','body':'2'}",
+        "{'type':'job','destination':'later','body':'3','delay':99999999}");
   }
 
   @Test
@@ -91,13 +90,11 @@ final class ExportTest {
 
   @Test
   void aFailedKahaDbExportLeavesNoDirectory() throws IOException {
-    succeed(
-        "import",
-        write(
-            root,
-            "{'type':'subscription','destination':'t','clientId':'a:b','name':'c'}",
-            "{'type':'subscription','destination':'t','clientId':'a','name':'b:c'}"),
-        store);
+    importLines(
+        root,
+        store,
+        "{'type':'subscription','destination':'t','clientId':'a:b','name':'c'}",
+        "{'type':'subscription','destination':'t','clientId':'a','name':'b:c'}");
 
     assertThat(fail("export", store, "--kahadb", root.resolve("kahadb")))
         .contains("both are named 'a:b:c'");

@@ -2,6 +2,7 @@ package io.levee.cli.transfer;
 
 import static io.levee.cli.Levee.withInput;
 import static io.levee.cli.transfer.Transfers.fail;
+import static io.levee.cli.transfer.Transfers.importLines;
 import static io.levee.cli.transfer.Transfers.records;
 import static io.levee.cli.transfer.Transfers.succeed;
 import static io.levee.cli.transfer.Transfers.write;
@@ -206,15 +207,13 @@ final class ImportTest {
     String subscription =
         "{'type':'subscription','destination':'t','clientId':'c','name':'s','number':1,'firstPending':2}";
     succeed("import", write(root, subscription), store());
-    succeed(
-        "import",
-        write(
-            root,
-            subscription,
-            "{'destination':'topic://t','sequence':1,'body':'before'}",
-            "{'destination':'topic://t','sequence':2,'body':'pending'}",
-            "{'destination':'topic://t','sequence':3,'acknowledgedBy':[1],'body':'acknowledged'}"),
-        store());
+    importLines(
+        root,
+        store(),
+        subscription,
+        "{'destination':'topic://t','sequence':1,'body':'before'}",
+        "{'destination':'topic://t','sequence':2,'body':'pending'}",
+        "{'destination':'topic://t','sequence':3,'acknowledgedBy':[1],'body':'acknowledged'}");
 
     assertThat(records(store()))
         .filteredOn(line -> line.contains("\"body\""))

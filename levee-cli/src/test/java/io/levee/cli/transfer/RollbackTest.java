@@ -1,6 +1,7 @@
 package io.levee.cli.transfer;
 
 import static io.levee.cli.transfer.Transfers.fail;
+import static io.levee.cli.transfer.Transfers.importLines;
 import static io.levee.cli.transfer.Transfers.records;
 import static io.levee.cli.transfer.Transfers.succeed;
 import static io.levee.cli.transfer.Transfers.write;
@@ -35,10 +36,7 @@ final class RollbackTest {
     data = root.resolve("data");
     kahaDb = root.resolve("kahadb");
     marker = data.resolve(ROLLED_BACK_FILE);
-    succeed(
-        "import",
-        write(root, "{'destination':'a','body':'1'}", "{'destination':'b','body':'2'}"),
-        data);
+    importLines(root, data, "{'destination':'a','body':'1'}", "{'destination':'b','body':'2'}");
   }
 
   @Test
@@ -132,14 +130,12 @@ final class RollbackTest {
 
   @Test
   void whatKahaDbCannotHoldIsLeftOutOnlyOnRequest() throws IOException {
-    succeed(
-        "import",
-        write(
-            root,
-            "{'type':'log-message','destination':'clicks','body':'c'}",
-            "{'type':'log-topic','destination':'unused'}",
-            "{'type':'item','destination':'state','key':'k','body':'v'}"),
-        data);
+    importLines(
+        root,
+        data,
+        "{'type':'log-message','destination':'clicks','body':'c'}",
+        "{'type':'log-topic','destination':'unused'}",
+        "{'type':'item','destination':'state','key':'k','body':'v'}");
 
     assertThat(fail("export", data, "--kahadb", kahaDb))
         .contains("log topic clicks (1 message)", "collection state (1 item)", "--allow-incomplete")

@@ -38,6 +38,11 @@ final class Transfers {
         String.join("\n", lines).replace('\'', '"') + "\n");
   }
 
+  /** Imports {@code lines} from a new file in {@code directory}. */
+  static Result importLines(Path directory, Path store, String... lines) throws IOException {
+    return succeed("import", write(directory, lines), store);
+  }
+
   /** Checks the store, exports it and returns the records between the header and the end. */
   static List<String> records(Path store, Object... options) throws IOException {
     succeed("check", store);

@@ -1,7 +1,7 @@
 package io.levee.cli.transfer;
 
+import static io.levee.cli.transfer.Transfers.importLines;
 import static io.levee.cli.transfer.Transfers.succeed;
-import static io.levee.cli.transfer.Transfers.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.LevelDbMessageStore;
@@ -25,14 +25,12 @@ final class RepeatedIdExportTest {
   @Test
   void twoMessagesWithOneIdBothReachKahaDb() throws Exception {
     Path store = root.resolve("data");
-    succeed(
-        "import",
-        write(
-            root,
-            "{'destination':'a','body':'1'}",
-            "{'destination':'b','body':'2'}",
-            "{'type':'job','destination':'later','body':'3','delay':99999999}"),
-        store);
+    importLines(
+        root,
+        store,
+        "{'destination':'a','body':'1'}",
+        "{'destination':'b','body':'2'}",
+        "{'type':'job','destination':'later','body':'3','delay':99999999}");
     try (MessageStore open = LevelDbMessageStore.open(store.resolve("store"), Transfers.OPTIONS)) {
       StoredMessage first =
           open.browse(Destination.queue("a"), PageRequest.first(1).inLane(1)).items().get(0);

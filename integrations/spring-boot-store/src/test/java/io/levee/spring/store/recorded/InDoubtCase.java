@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +27,7 @@ abstract class InDoubtCase {
 
   @TempDir Path directory;
   Path levee;
-  MessageStore store;
+  @AutoClose MessageStore store;
   JdbcDataSource h2;
 
   @BeforeEach
@@ -37,11 +37,6 @@ abstract class InDoubtCase {
     store = LevelDbMessageStore.open(levee.resolve("store"), OPTIONS);
     h2 = h2("shop", "shop");
     Recording.relocate(levee, "SHOP", h2.getURL() + "#SHOP", "", "", "0");
-  }
-
-  @AfterEach
-  final void close() {
-    store.close();
   }
 
   final JdbcDataSource h2(String name, String user) {
