@@ -148,7 +148,7 @@ final class IndexConversionTest {
   void aDamagedTableIsRefusedAndNothingChanges(IndexType from) throws IOException {
     fill(from).close();
     Path table = NumberedFiles.in(store, NumberedFiles.TABLE).values().iterator().next();
-    StoreFiles.flip(table, (int) Files.size(table) / 2);
+    StoreFiles.flip(table, Files.size(table) / 2);
     Map<String, ByteBuffer> before = StoreFiles.read(store);
 
     assertRefused(Code.CORRUPT, table.toString(), () -> convert(store, other(from)));

@@ -424,8 +424,7 @@ class SalvageTest {
       TestStore.put(engine, 2, 2);
       files.put("levee.tail", StoreFiles.snapshot(store).get("levee.tail"));
     }
-    StoreFiles.truncate(
-        StoreFiles.write(files, store).resolve("segment-0000000001"), Math.toIntExact(end + 20));
+    StoreFiles.truncate(StoreFiles.write(files, store).resolve("segment-0000000001"), end + 20);
 
     try (Salvage salvage = open(store)) {
       assertThat(salvage.findings().commitsLost()).isTrue();
