@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,12 +39,19 @@ abstract class ArchivedStoreCase {
   @TempDir Path root;
   Path archive;
   Path live;
-  @AutoClose LevelDbMessageStore store;
+  LevelDbMessageStore store;
 
   @BeforeEach
   void name() {
     archive = root.resolve("archive");
     live = root.resolve("live");
+  }
+
+  @AfterEach
+  void close() {
+    if (store != null) {
+      store.close();
+    }
   }
 
   /** Opens {@code directory} with the archive, and waits for its base. */
