@@ -3,6 +3,7 @@ package io.levee.activemq.limit;
 import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.activemq.host.PrivateMembers;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -15,7 +16,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.PrefetchSubscription;
+import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +49,10 @@ final class DurableAuditTest extends MemoryCase {
 
     producers.forEach(producer -> new Thread(producer, "producer").start());
 
-    until(() -> memoryPercent() >= 70); // the subscription pages from here on
+    Topic topic = (Topic) broker.getDestination(EVENTS);
+    var subscription = (DurableTopicSubscription) topic.getConsumers().getFirst();
+    PendingMessageCursor cursor = PrivateMembers.persistent(subscription, topic).orElseThrow();
+    until(() -> !cursor.isCacheEnabled() && cursor.size() > EACH); // it pages from here on
     Set<Integer> received = new HashSet<>();
     while (received.size() < PRODUCERS * EACH) {
       int number = receive(consumer);

@@ -28,6 +28,7 @@ import jakarta.jms.XASession;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
@@ -49,11 +50,13 @@ import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.MutableBrokerFilter;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.filter.FunctionCallExpression;
 import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.function.FilterFunction;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -196,23 +199,25 @@ final class LookaheadTest {
         session(10, Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE, WANTED);
     Session session = session(1, Session.AUTO_ACKNOWLEDGE);
     MessageProducer producer = session.createProducer(QUEUE);
-    queue().iterate();
-    queue().iterate();
-    producer.send(message(session, "wanted", 1000)); // the first dispatch stores a delivery mark
-    expect(consumer, 1000, 1001);
-    queue().iterate();
-    FutureTask<Void> send = task(() -> producer.send(message(session, "wanted", 1001)));
 
-    CompletableFuture<Void> writer = stopWriter();
-    try {
-      new Thread(send).start();
-      expect(consumer, 1001, 1002);
-      assertThat(send.isDone()).as("confirmed without a write").isFalse();
-    } finally {
-      writer.complete(null);
+    for (int number : List.of(1000, 1001)) {
+      Message next = awaitShortcut(message(session, "wanted", number));
+      FutureTask<Void> send = task(() -> producer.send(next));
+      CompletableFuture<Void> writer = stopWriter();
+      try {
+        new Thread(send).start();
+        if (number == 1000) { // the first dispatch of an unstored message needs a delivery mark
+          await(() -> allStacks().contains("DeliveryMarks.await"));
+          writer.complete(null);
+        }
+        expect(consumer, number, number + 1);
+        assertThat(send.isDone() && !writer.isDone()).as("confirmed without a write").isFalse();
+      } finally {
+        writer.complete(null);
+      }
+      send.get();
     }
 
-    send.get();
     broker.stop();
     broker.start();
     expect(consumer(10, WANTED), 1000, 1002);
@@ -220,6 +225,10 @@ final class LookaheadTest {
   }
 
   /** The store completes no commit until the result is completed. */
+  private static String allStacks() {
+    return Arrays.deepToString(Thread.getAllStackTraces().values().toArray());
+  }
+
   private CompletableFuture<Void> stopWriter() throws Exception {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     CompletableFuture<Void> resumed = new CompletableFuture<>();
@@ -703,6 +712,13 @@ final class LookaheadTest {
 
   private XAConnection connectXa() throws JMSException {
     return started(new ActiveMQXAConnectionFactory(broker.url()).createXAConnection());
+  }
+
+  /** On a busy machine, a consumer needs several passes to reach the end. */
+  private Message awaitShortcut(Message message) throws Exception {
+    Lookahead lookahead = FieldSupport.EXTRACTION.fieldValue("lookahead", Lookahead.class, queue());
+    await(() -> !queue().iterate() && lookahead.isWanted((ActiveMQMessage) message));
+    return message;
   }
 
   private void holdDispatchOf(String type, CompletableFuture<Void> until) throws Exception {

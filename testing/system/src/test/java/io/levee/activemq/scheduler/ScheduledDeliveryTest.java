@@ -121,8 +121,7 @@ final class ScheduledDeliveryTest extends PowerCutCase {
     memory.decreaseUsage(1 << 20);
     assertThat(receive(B, texts.size())).isEqualTo(texts);
     until(() -> jobs() == 0);
-    assertThat(enqueued(A)).isEqualTo(kind.equals("queue") ? 0 : texts.size());
-    assertThat(enqueued(B)).isEqualTo(texts.size());
+    awaitEnqueued(kind.equals("queue") ? 0 : texts.size(), texts.size());
   }
 
   @ParameterizedTest
@@ -144,7 +143,7 @@ final class ScheduledDeliveryTest extends PowerCutCase {
 
     refusing.set(false);
     until(() -> jobs() == 0);
-    assertThat(List.of(enqueued(A), enqueued(B))).containsOnly(1L);
+    awaitEnqueued(1, 1);
   }
 
   @ParameterizedTest
@@ -249,7 +248,7 @@ final class ScheduledDeliveryTest extends PowerCutCase {
     assertThat(writes()).isLessThan(10);
     assertThat(receive(A, texts.size())).isEqualTo(texts);
     assertThat(receive(B, texts.size())).isEqualTo(texts);
-    assertThat(enqueued(A) + enqueued(B)).isEqualTo(2L * texts.size());
+    awaitEnqueued(texts.size(), texts.size());
   }
 
   /** One by one, these messages never fill the queue, because its cache stops at 70 %. */
@@ -265,7 +264,7 @@ final class ScheduledDeliveryTest extends PowerCutCase {
     List<String> texts = scheduleBacklog(VIRTUAL, 120, 4_000);
 
     until(() -> jobs() == 0);
-    until(() -> enqueued(A) == 120 && enqueued(B) == 120); // counted after the commit
+    awaitEnqueued(120, 120);
     assertThat(receive(B, texts.size())).isEqualTo(texts);
   }
 
@@ -277,10 +276,10 @@ final class ScheduledDeliveryTest extends PowerCutCase {
     List<String> texts = scheduleBacklog(VIRTUAL, 12, 10_000);
 
     assertThat(schedule(OTHER, DeliveryMode.PERSISTENT, 1)).isEqualTo(receive(OTHER, 1));
-    assertThat(List.of(enqueued(A), enqueued(B))).containsOnly(3L);
+    awaitEnqueued(3, 3);
     session().createConsumer(A).setMessageListener(_ -> {});
     assertThat(receive(B, texts.size())).isEqualTo(texts);
-    assertThat(enqueued(A)).isEqualTo(texts.size());
+    awaitEnqueued(texts.size(), texts.size());
   }
 
   @Test
@@ -377,5 +376,11 @@ final class ScheduledDeliveryTest extends PowerCutCase {
 
     broker.getSystemUsage().getStoreUsage().setLimit(1 << 30);
     assertThat(receive(B, 5)).isEqualTo(texts);
+  }
+
+  /** A queue counts a message after the commit, which can be after its dispatch. */
+  private void awaitEnqueued(long inA, long inB) throws Exception {
+    until(() -> enqueued(A) >= inA && enqueued(B) >= inB);
+    assertThat(List.of(enqueued(A), enqueued(B))).containsExactly(inA, inB);
   }
 }
