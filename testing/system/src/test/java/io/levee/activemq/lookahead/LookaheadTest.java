@@ -224,11 +224,11 @@ final class LookaheadTest {
     assertOnlyLeft(0, BACKLOG);
   }
 
-  /** The store completes no commit until the result is completed. */
   private static String allStacks() {
     return Arrays.deepToString(Thread.getAllStackTraces().values().toArray());
   }
 
+  /** The store completes no commit until the result is completed. */
   private CompletableFuture<Void> stopWriter() throws Exception {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     CompletableFuture<Void> resumed = new CompletableFuture<>();
