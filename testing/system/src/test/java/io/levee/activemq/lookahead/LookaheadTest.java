@@ -207,7 +207,7 @@ final class LookaheadTest {
       try {
         new Thread(send).start();
         if (number == 1000) { // the first dispatch of an unstored message needs a delivery mark
-          await(() -> allStacks().contains("DeliveryMarks.await"));
+          await(() -> allStacks().contains("DeliveryMark.cover"));
           writer.complete(null);
         }
         expect(consumer, number, number + 1);
