@@ -5,6 +5,7 @@ import static io.levee.Branches.xid;
 import static io.levee.Jms.started;
 import static io.levee.Tasks.inBackground;
 import static io.levee.Tasks.task;
+import static io.levee.Tasks.until;
 import static io.levee.activemq.AdapterInternals.handle;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +27,6 @@ import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -34,7 +34,6 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -57,7 +56,6 @@ import org.apache.activemq.filter.FunctionCallExpression;
 import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.function.FilterFunction;
 import org.assertj.core.util.introspection.FieldSupport;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,11 +157,11 @@ final class LookaheadTest {
     send("other", 0, BACKLOG);
     send("wanted", 1000, 1020);
     session(1000, Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE, "JMSType = 'other'");
-    await(() -> queue().getMemoryUsage().getPercentUsage() >= 70);
+    until(() -> queue().getMemoryUsage().getPercentUsage() >= 70);
 
     expect(consumer(1000, WANTED), 1000, 1020);
 
-    await(() -> queue().getMemoryUsage().getPercentUsage() < 80);
+    until(() -> queue().getMemoryUsage().getPercentUsage() < 80);
   }
 
   /** The stalled client either stops reading its socket, or only acknowledges nothing. */
@@ -178,7 +176,7 @@ final class LookaheadTest {
     CompletableFuture<Void> socket = reads ? completedFuture(null) : new CompletableFuture<>();
     holdDispatchOf("other", socket);
     session(1000, Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE, "JMSType = 'other'");
-    await(() -> queue().getMemoryUsage().getPercentUsage() >= 70);
+    until(() -> queue().getMemoryUsage().getPercentUsage() >= 70);
     Session session = session(1000, Session.SESSION_TRANSACTED);
     MessageConsumer consumer = session.createConsumer(QUEUE, WANTED);
 
@@ -207,7 +205,7 @@ final class LookaheadTest {
       try {
         new Thread(send).start();
         if (number == 1000) { // the first dispatch of an unstored message needs a delivery mark
-          await(() -> allStacks().contains("DeliveryMark.cover"));
+          until(() -> allStacks().contains("DeliveryMark.cover"));
           writer.complete(null);
         }
         expect(consumer, number, number + 1);
@@ -309,9 +307,8 @@ final class LookaheadTest {
       }
     }
 
-    try (MessageConsumer next = consumer(10, null)) {
-      expect(next, BACKLOG, BACKLOG + 5);
-    }
+    awaitClose();
+    expectAndClose(consumer(10, null), BACKLOG, BACKLOG + 5);
     assertOnlyLeft(0, BACKLOG);
   }
 
@@ -450,7 +447,7 @@ final class LookaheadTest {
     start();
     MessageConsumer stalled = consumer(2, null);
     send("any", 0, BACKLOG, (_, message, _) -> message.setStringProperty("JMSXGroupID", "big"));
-    await(() -> ((ActiveMQMessageConsumer) stalled).getMessageSize() == 2);
+    until(() -> ((ActiveMQMessageConsumer) stalled).getMessageSize() == 2);
     MessageConsumer idle = consumer(2, null);
     send(
         "any",
@@ -472,7 +469,7 @@ final class LookaheadTest {
     send("other", 0, BACKLOG);
     send("wanted", 1000, 1020, (_, message, _) -> message.setStringProperty("JMSXGroupID", "g"));
     MessageConsumer first = consumer(2, WANTED);
-    await(() -> ((ActiveMQMessageConsumer) first).getMessageSize() == 2);
+    until(() -> ((ActiveMQMessageConsumer) first).getMessageSize() == 2);
     MessageConsumer second = consumer(2, WANTED);
     send("wanted", 2000, 2001);
     expect(second, 2000, 2001);
@@ -490,8 +487,9 @@ final class LookaheadTest {
     send("wanted", 1000, 1020);
     for (int prefetch : new int[] {10, 3}) {
       try (MessageConsumer consumer = consumer(prefetch, WANTED)) {
-        await(() -> ((ActiveMQMessageConsumer) consumer).getMessageSize() == prefetch);
+        until(() -> ((ActiveMQMessageConsumer) consumer).getMessageSize() == prefetch);
       }
+      awaitClose();
     }
 
     expect(consumer(5, WANTED), 1000, 1020);
@@ -508,9 +506,7 @@ final class LookaheadTest {
       send("other", 0, BACKLOG);
       for (int number = 1000; number < 1005; number++) {
         send("wanted", number, number + 1);
-        try (MessageConsumer consumer = consumer(10, "EXAMINE(number) AND " + WANTED)) {
-          expect(consumer, number, number + 1);
-        }
+        expectAndClose(consumer(10, "EXAMINE(number) AND " + WANTED), number, number + 1);
       }
 
       for (int number = 2 * PAGE; number < BACKLOG; number++) {
@@ -579,7 +575,7 @@ final class LookaheadTest {
     send("wanted", 1000, 1005, (_, _, producer) -> producer.setTimeToLive(500));
     long expiry = System.currentTimeMillis() + 500;
     send("wanted", 1005, 1010);
-    await(() -> System.currentTimeMillis() > expiry);
+    until(() -> System.currentTimeMillis() > expiry);
 
     expect(consumer(2, WANTED), 1005, 1010);
 
@@ -639,9 +635,7 @@ final class LookaheadTest {
     start();
     send("other", 0, BACKLOG);
     send("wanted", 1000, 1020);
-    try (MessageConsumer consumer = consumer(5, WANTED)) {
-      expect(consumer, 1000, 1010);
-    }
+    expectAndClose(consumer(5, WANTED), 1000, 1010);
 
     Session session = session(1000, Session.AUTO_ACKNOWLEDGE);
     Enumeration<?> browsed = session.createBrowser(QUEUE).getEnumeration();
@@ -717,7 +711,7 @@ final class LookaheadTest {
   /** On a busy machine, a consumer needs several passes to reach the end. */
   private Message awaitShortcut(Message message) throws Exception {
     Lookahead lookahead = FieldSupport.EXTRACTION.fieldValue("lookahead", Lookahead.class, queue());
-    await(() -> !queue().iterate() && lookahead.isWanted((ActiveMQMessage) message));
+    until(() -> !queue().iterate() && lookahead.isWanted((ActiveMQMessage) message));
     return message;
   }
 
@@ -792,19 +786,26 @@ final class LookaheadTest {
     }
   }
 
+  private void expectAndClose(MessageConsumer consumer, int from, int to) throws Exception {
+    expect(consumer, from, to);
+    consumer.close();
+    awaitClose();
+  }
+
+  /** A client's close has no reply, so a consumer on another connection could overtake it. */
+  private void awaitClose() {
+    until(() -> queue().getConsumers().isEmpty());
+  }
+
   /** Drains the queue, after which each of its counts must be zero. */
   private void assertOnlyLeft(int from, int to) throws Exception {
     Queue queue = queue();
-    await(() -> queue.getPendingMessageCount() == to - from);
+    until(() -> queue.getPendingMessageCount() == to - from);
     expect(consumer(10, null), from, to);
-    await(() -> queue.getPendingMessageCount() == 0);
-    await(() -> queue.getMemoryUsage().getUsage() == 0);
+    until(() -> queue.getPendingMessageCount() == 0);
+    until(() -> queue.getMemoryUsage().getUsage() == 0);
     assertThat(queue.getMessageStore().getMessageCount()).isZero();
     assertThat(queue.getMessages().size()).isZero();
     assertThat(queue.getDestinationStatistics().getDuplicateFromStore().getCount()).isZero();
-  }
-
-  private static void await(Callable<Boolean> condition) {
-    Awaitility.await().atMost(TestBroker.LIMIT).pollInterval(Duration.ofMillis(5)).until(condition);
   }
 }
