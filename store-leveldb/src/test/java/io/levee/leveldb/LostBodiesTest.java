@@ -1,12 +1,11 @@
 package io.levee.leveldb;
 
+import static io.levee.leveldb.MemoryStores.faults;
 import static io.levee.testkit.contract.Commits.commit;
 import static io.levee.testkit.contract.Commits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.engine.Engine;
-import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,7 +35,7 @@ final class LostBodiesTest {
       lost = send(store, 300_000);
     }
     loseBodies();
-    assertThat(faults())
+    assertThat(faults(directory, OPTIONS))
         .satisfiesExactly(
             first ->
                 assertThat(first)
@@ -59,7 +57,7 @@ final class LostBodiesTest {
           .hasMessageContaining("segment-0000000001 is missing");
       commit(store, tx -> tx.acknowledge(lost));
     }
-    assertThat(faults()).isEmpty();
+    assertThat(faults(directory, OPTIONS)).isEmpty();
     try (MessageStore store = open()) {
       assertThat(read(store, kept)).hasSize(300_000);
     }
@@ -81,11 +79,5 @@ final class LostBodiesTest {
 
   private void loseBodies() throws IOException {
     Files.delete(directory.resolve("segment-0000000001"));
-  }
-
-  private List<String> faults() {
-    try (Engine engine = LevelDbEngine.open(directory, OPTIONS.engineOptions()).engine()) {
-      return StoreCheck.faults(engine);
-    }
   }
 }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
+import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -25,6 +27,13 @@ public final class MemoryStores {
 
   public static List<String> faults(MemoryDisk disk) {
     try (Engine engine = MemoryEngine.open(disk)) {
+      return StoreCheck.faults(engine);
+    }
+  }
+
+  /** The same for a closed store on a real disk. */
+  public static List<String> faults(Path directory, StoreOptions options) {
+    try (Engine engine = LevelDbEngine.open(directory, options.engineOptions()).engine()) {
       return StoreCheck.faults(engine);
     }
   }

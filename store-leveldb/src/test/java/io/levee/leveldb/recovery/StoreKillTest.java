@@ -1,12 +1,10 @@
 package io.levee.leveldb.recovery;
 
+import static io.levee.leveldb.MemoryStores.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
-import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.testkit.ForkedJvm;
@@ -51,7 +49,7 @@ class StoreKillTest {
     for (int round = 0; round < kills; round++) {
       killInTheMiddle(round * NUMBERS_PER_ROUND, 50 + random.nextInt(400));
 
-      assertThat(faults()).isEmpty();
+      assertThat(faults(directory, OPTIONS)).isEmpty();
       Set<String> present = present();
       assertThat(present).doesNotContainAnyElementsOf(acknowledged);
       Set<String> missing = new HashSet<>(stored);
@@ -84,12 +82,6 @@ class StoreKillTest {
       stored.add(line.substring("stored ".length()));
     } else if (line.startsWith("acked ")) {
       acknowledged.add(line.substring("acked ".length()));
-    }
-  }
-
-  private List<String> faults() {
-    try (Engine engine = LevelDbEngine.open(directory, OPTIONS.engineOptions()).engine()) {
-      return StoreCheck.faults(engine);
     }
   }
 

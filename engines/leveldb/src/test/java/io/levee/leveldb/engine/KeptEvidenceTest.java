@@ -107,14 +107,12 @@ class KeptEvidenceTest {
   @Test
   void theCommitLogIsKeptIfATableIsDamaged() throws IOException {
     SalvageSample sample =
-        sample(
-            true,
-            store -> {
-              IntStream.range(0, 20).forEach(n -> store.put(key("large", n), 1000));
-              IntStream.range(0, 100).forEach(n -> store.put(key("small", n), 60));
-              store.commit();
-              store.compact();
-            });
+        closedSample(store -> {
+          IntStream.range(0, 20).forEach(n -> store.put(key("large", n), 1000));
+          IntStream.range(0, 100).forEach(n -> store.put(key("small", n), 60));
+          store.commit();
+          store.compact();
+        });
     String table = sample.names(".*\\.sst").getLast();
     Path store = StoreFiles.write(sample.zeroed(table, 6000, 500), work.resolve("copy"));
 
@@ -130,13 +128,11 @@ class KeptEvidenceTest {
   @ValueSource(strings = {"000001.sst", "levee.retained/000001.sst"})
   void anObsoleteTableIsKeptIfItsSuccessorIsDamaged(String obsolete) throws IOException {
     SalvageSample sample =
-        sample(
-            true,
-            store -> {
-              IntStream.range(0, 200).forEach(n -> store.put(key("small", n), 60));
-              store.commit();
-              store.compact();
-            });
+        closedSample(store -> {
+          IntStream.range(0, 200).forEach(n -> store.put(key("small", n), 60));
+          store.commit();
+          store.compact();
+        });
     String table = sample.names(".*\\.sst").getLast();
     Map<String, ByteBuffer> files = sample.zeroed(table, 6000, 500);
     assertThat(sample.salvage(files, work).lost()).isNotEmpty();
@@ -213,13 +209,11 @@ class KeptEvidenceTest {
   @Test
   void laterOpeningsKeepNothingMoreForTheSameDamage() throws IOException {
     SalvageSample sample =
-        sample(
-            true,
-            store -> {
-              IntStream.range(0, 300).forEach(n -> store.put(key("zsmall", n), 60));
-              store.commit();
-              store.compact();
-            });
+        closedSample(store -> {
+          IntStream.range(0, 300).forEach(n -> store.put(key("zsmall", n), 60));
+          store.commit();
+          store.compact();
+        });
     String table = sample.names(".*\\.sst").getLast();
     Path store = StoreFiles.write(sample.zeroed(table, 9000, 100), work.resolve("copy"));
     TestStore.use(store, TOLERANT, engine -> TestStore.fill(engine, 1, 200));
@@ -293,6 +287,10 @@ class KeptEvidenceTest {
           Path first = work.resolve("store").resolve(FIRST_SEGMENT);
           assertThat(first).doesNotExist();
         });
+  }
+
+  private SalvageSample closedSample(Consumer<SalvageSample> workload) throws IOException {
+    return sample(true, workload);
   }
 
   private SalvageSample sample(boolean closed, Consumer<SalvageSample> workload)

@@ -1,12 +1,10 @@
 package io.levee.leveldb.recovery;
 
+import static io.levee.leveldb.MemoryStores.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
-import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.Item;
 import io.levee.store.ItemRequest;
 import io.levee.store.MessageStore;
@@ -21,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -48,7 +45,7 @@ class TopicKillTest {
     for (int round = 0; round < KILLS; round++) {
       killInTheMiddle(50 + random.nextInt(400));
 
-      assertThat(faults()).isEmpty();
+      assertThat(faults(directory, OPTIONS)).isEmpty();
       try (MessageStore store = LevelDbMessageStore.open(directory, OPTIONS)) {
         Topic topic = store.topics().get(KilledLog.TOPIC);
         assertThat(topic.info().last()).isGreaterThanOrEqualTo(answered);
@@ -81,12 +78,6 @@ class TopicKillTest {
       answered = Math.max(answered, Long.parseLong(line.substring("appended ".length())));
     } else if (line.startsWith("delayed ")) {
       delayed.add(line.substring("delayed ".length()));
-    }
-  }
-
-  private List<String> faults() {
-    try (Engine engine = LevelDbEngine.open(directory, OPTIONS.engineOptions()).engine()) {
-      return StoreCheck.faults(engine);
     }
   }
 

@@ -111,27 +111,25 @@ class SalvageTest {
       throws IOException {
     String pointer = key("item", 150) + " and its segment's only pointer";
     SalvageSample sample =
-        sample(
-            true,
-            store -> {
-              IntStream.range(0, 300).forEach(n -> store.put(key("item", n), SMALL));
-              if (delete) {
-                IntStream.range(0, 300).forEach(n -> store.delete(key("item", n)));
-              }
-              store.put(pointer, 100_000);
-              for (int n = 0; n < 700; n++) {
-                store.put("passing", 1000);
-                if (n == 150 && delete) {
-                  store.put("kept", 100_000);
-                }
-                if (n == 400) {
-                  IntStream.range(0, 300).forEach(item -> store.put(key("item", item), SMALL));
-                }
-                store.commit();
-              }
-              store.reclaimSpace();
-              store.compact();
-            });
+        closedSample(store -> {
+          IntStream.range(0, 300).forEach(n -> store.put(key("item", n), SMALL));
+          if (delete) {
+            IntStream.range(0, 300).forEach(n -> store.delete(key("item", n)));
+          }
+          store.put(pointer, 100_000);
+          for (int n = 0; n < 700; n++) {
+            store.put("passing", 1000);
+            if (n == 150 && delete) {
+              store.put("kept", 100_000);
+            }
+            if (n == 400) {
+              IntStream.range(0, 300).forEach(item -> store.put(key("item", item), SMALL));
+            }
+            store.commit();
+          }
+          store.reclaimSpace();
+          store.compact();
+        });
     String table = sample.names(TABLES).get(0);
     String bytes = new String(sample.files().get(table).array(), ISO_8859_1);
     int at = bytes.indexOf("only pointer");
@@ -150,27 +148,25 @@ class SalvageTest {
   @Tag("slow")
   void aMovedValueThatIsLostWithABlockOfTheIndexLogIsReported() throws IOException {
     SalvageSample sample =
-        sample(
-            true,
-            store -> {
-              for (int n = 0; n < 450; n++) {
-                store.put(key(n < 250 ? "done" : "kept", n), LOGGED);
-                if (n % 10 == 9) {
-                  store.commit();
-                }
-              }
-              store.compact();
-              IntStream.range(0, 250)
-                  .filter(n -> n % 4 != 0)
-                  .forEach(n -> store.delete(key("done", n)));
-              // Live values keep the segment with the deletes, so the log has no gap.
-              IntStream.range(0, 150).forEach(n -> store.put(key("late", n), LOGGED));
+        closedSample(store -> {
+          for (int n = 0; n < 450; n++) {
+            store.put(key(n < 250 ? "done" : "kept", n), LOGGED);
+            if (n % 10 == 9) {
               store.commit();
-              store.checkpoint();
-              Path first = work.resolve("store/segment-0000000001");
-              store.advance(Duration.ofSeconds(10));
-              assertThat(first).doesNotExist();
-            });
+            }
+          }
+          store.compact();
+          IntStream.range(0, 250)
+              .filter(n -> n % 4 != 0)
+              .forEach(n -> store.delete(key("done", n)));
+          // Live values keep the segment with the deletes, so the log has no gap.
+          IntStream.range(0, 150).forEach(n -> store.put(key("late", n), LOGGED));
+          store.commit();
+          store.checkpoint();
+          Path first = work.resolve("store/segment-0000000001");
+          store.advance(Duration.ofSeconds(10));
+          assertThat(first).doesNotExist();
+        });
 
     String log = largest(sample, "\\d+\\.log");
     int reported = 0;
@@ -252,7 +248,7 @@ class SalvageTest {
   @Test
   @Tag("slow")
   void theDataBlocksOfATableAreFoundWithoutFooterAndManifest() throws IOException {
-    SalvageSample sample = sample(true, SalvageTest::onlyInTheIndex);
+    SalvageSample sample = closedSample(SalvageTest::onlyInTheIndex);
     String table = largest(sample, TABLES);
     Map<String, ByteBuffer> files = sample.zeroed(table, sample.usedBytes(table) - 60, 60);
     sample.names("MANIFEST.*|CURRENT").forEach(files::remove);
@@ -270,23 +266,21 @@ class SalvageTest {
   @Tag("slow")
   void valuesThatWereDeletedInFreedSegmentsDoNotComeBackFromOlderOnes() throws IOException {
     SalvageSample sample =
-        sample(
-            true,
-            store -> {
-              for (int n = 0; n < 400; n++) {
-                store.put(key(n % 4 == 0 ? "done" : "kept", n), LOGGED);
-                store.commit();
-              }
-              filler(store);
-              IntStream.range(0, 100).forEach(n -> store.delete(key("done", 4 * n)));
-              for (int n = 0; n < 150; n++) { // neighbours that share a block with the deleted keys
-                store.put(key("b", n), SMALL);
-                store.put(key("e", n), SMALL);
-              }
-              store.commit();
-              filler(store);
-              store.compact();
-            });
+        closedSample(store -> {
+          for (int n = 0; n < 400; n++) {
+            store.put(key(n % 4 == 0 ? "done" : "kept", n), LOGGED);
+            store.commit();
+          }
+          filler(store);
+          IntStream.range(0, 100).forEach(n -> store.delete(key("done", 4 * n)));
+          for (int n = 0; n < 150; n++) { // neighbours that share a block with the deleted keys
+            store.put(key("b", n), SMALL);
+            store.put(key("e", n), SMALL);
+          }
+          store.commit();
+          filler(store);
+          store.compact();
+        });
     String table = largest(sample, TABLES);
     byte[] deleted = key("done", 0).getBytes(US_ASCII);
     int covering = 0;
@@ -304,17 +298,15 @@ class SalvageTest {
     Path directory = work.resolve("store");
     Map<String, ByteBuffer> before = new HashMap<>();
     SalvageSample sample =
-        sample(
-            true,
-            store -> {
-              backlog(store);
-              store.compact();
-              before.putAll(StoreFiles.snapshot(directory));
-              IntStream.range(0, 1200).forEach(n -> store.delete(key("q", n)));
-              store.commit();
-              filler(store);
-              store.compact();
-            });
+        closedSample(store -> {
+          backlog(store);
+          store.compact();
+          before.putAll(StoreFiles.snapshot(directory));
+          IntStream.range(0, 1200).forEach(n -> store.delete(key("q", n)));
+          store.commit();
+          filler(store);
+          store.compact();
+        });
     Map<String, ByteBuffer> files = withTablesOf(before, sample);
     assertExactAndCertain("with the manifest", salvage(sample, files));
 
@@ -565,6 +557,10 @@ class SalvageTest {
     store.delete("z");
     store.commit();
     store.checkpoint();
+  }
+
+  private SalvageSample closedSample(Consumer<SalvageSample> workload) throws IOException {
+    return sample(true, workload);
   }
 
   private SalvageSample sample(boolean closed, Consumer<SalvageSample> workload)

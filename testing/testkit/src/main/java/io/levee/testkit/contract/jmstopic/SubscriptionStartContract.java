@@ -39,6 +39,14 @@ public abstract class SubscriptionStartContract extends StoreContractCase {
     return store.subscriptions().resubscribe(NEWS, name, DATA, start);
   }
 
+  /** Both subscribers get three messages. */
+  private void settleSecondOfThree(Bytes name) {
+    subscribe(ANN);
+    subscribe(BOB);
+    putAll(NEWS, "a", "b", "c");
+    commit(tx -> tx.settle(NEWS, name, 2));
+  }
+
   private void awaitBodies(String... bodies) {
     eventually()
         .untilAsserted(() -> assertThat(info(NEWS).messageCount()).isEqualTo(bodies.length));
@@ -93,10 +101,7 @@ public abstract class SubscriptionStartContract extends StoreContractCase {
 
   @Test
   void resubscribingReplacesTheDataAndTheStart() {
-    subscribe(ANN);
-    subscribe(BOB);
-    putAll(NEWS, "a", "b", "c");
-    commit(tx -> tx.settle(NEWS, ANN, 2));
+    settleSecondOfThree(ANN);
 
     SubscriptionInfo made = resubscribe(ANN, Start.AFTER_LAST);
     put(NEWS, "d");
@@ -111,10 +116,7 @@ public abstract class SubscriptionStartContract extends StoreContractCase {
 
   @Test
   void aReplacedSubscriptionIsStillThatAfterReopening() {
-    subscribe(ANN);
-    subscribe(BOB);
-    putAll(NEWS, "a", "b", "c");
-    commit(tx -> tx.settle(NEWS, ANN, 2));
+    settleSecondOfThree(ANN);
     SubscriptionInfo made = resubscribe(ANN, Start.AFTER_LAST);
 
     reopen();
@@ -126,10 +128,7 @@ public abstract class SubscriptionStartContract extends StoreContractCase {
 
   @Test
   void whatOnlyTheFormerOneWaitedForGoes() {
-    subscribe(ANN);
-    subscribe(BOB);
-    putAll(NEWS, "a", "b", "c");
-    commit(tx -> tx.settle(NEWS, BOB, 2));
+    settleSecondOfThree(BOB);
 
     resubscribe(ANN, Start.AFTER_LAST);
 
@@ -164,10 +163,7 @@ public abstract class SubscriptionStartContract extends StoreContractCase {
 
   @Test
   void aNewOneAtTheFirstMessageWaitsForWhatTheFormerOneHadSettledToo() {
-    subscribe(ANN);
-    subscribe(BOB);
-    putAll(NEWS, "a", "b", "c");
-    commit(tx -> tx.settle(NEWS, ANN, 2));
+    settleSecondOfThree(ANN);
 
     resubscribe(ANN, Start.AT_FIRST);
 
