@@ -136,6 +136,21 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
     ignore("indexLFUEvictionFactor", INDEX);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee reclaims disk space continuously. */
+  public void setIndexCompactionStrategy(String unused) {
+    ignore("indexCompactionStrategy", CLEANUP);
+  }
+
+  /** Ignores this KahaDB attribute with a warning: Levee reclaims disk space continuously. */
+  public void setMinFreePageCompactionRatio(String unused) {
+    ignore("minFreePageCompactionRatio", CLEANUP);
+  }
+
+  /** Ignores this KahaDB attribute with a warning: Levee reclaims disk space continuously. */
+  public void setMaxFreePageCompactionRatio(String unused) {
+    ignore("maxFreePageCompactionRatio", CLEANUP);
+  }
+
   /**
    * Ignores this KahaDB attribute with a warning: {@code writeBufferSize} sizes the preallocated
    * log segments.
