@@ -5,10 +5,13 @@ import static io.levee.BrokerSetups.setVirtual;
 import static io.levee.Jms.nextMessage;
 import static io.levee.Jms.started;
 import static io.levee.Tasks.until;
+import static io.levee.system.LoginBrokerService.PASSWORD;
+import static io.levee.system.LoginBrokerService.USER;
 import static io.levee.system.Setups.defaultPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.BrokerSetups;
+import io.levee.Stomp;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.MessageCopies;
@@ -27,8 +30,6 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,7 +53,6 @@ import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.TopicMessageStore;
-import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.activemq.util.BrokerSupport;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -416,10 +416,7 @@ final class CopiesTest {
     levee(Tool.ONLINE, List.of("delete"), DLQ, "--id", copies.get(4));
     assertThat(ids(DLQ)).isEqualTo(copies.subList(0, 4));
 
-    StompConnection stomp = new StompConnection();
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.port("stomp"))) {
-      stomp.open(socket);
-      stomp.connect("", "");
+    try (Stomp stomp = new Stomp(broker.port("stomp"))) {
       stomp.subscribe("/queue/ActiveMQ.DLQ", "client-individual");
       var frame = stomp.receive(WAIT_MILLIS);
       assertThat(frame.getHeaders()).containsEntry("levee_copy_of", sent.get(0));
@@ -428,7 +425,8 @@ final class CopiesTest {
     }
     until(() -> region(DLQ).getConsumers().isEmpty());
     try (Connection amqp =
-        new JmsConnectionFactory("amqp://127.0.0.1:" + broker.port("amqp")).createConnection()) {
+        new JmsConnectionFactory("amqp://127.0.0.1:" + broker.port("amqp"))
+            .createConnection(USER, PASSWORD)) {
       amqp.start();
       Session own = amqp.createSession(true, 0);
       MessageConsumer consumer = own.createConsumer(own.createQueue("ActiveMQ.DLQ"));

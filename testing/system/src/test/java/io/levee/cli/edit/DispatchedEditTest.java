@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.BrokerSetups;
+import io.levee.Stomp;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.system.TestBroker;
@@ -23,8 +24,6 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,6 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.store.TopicMessageStore;
-import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -140,10 +138,8 @@ final class DispatchedEditTest {
   @Test
   void aStompTransactionThatHasAcknowledgedItIsRolledBack() throws Exception {
     send(ORDERS);
-    StompConnection worker = new StompConnection();
-    worker.open(new Socket(InetAddress.getLoopbackAddress(), port(stomp)));
-    clients.add(worker::close);
-    worker.connect("", "");
+    Stomp worker = new Stomp(port(stomp));
+    clients.add(worker);
     worker.subscribe("/queue/orders", "client-individual");
     String id = worker.receive().getHeaders().get("message-id");
     worker.begin("open");
