@@ -1,10 +1,10 @@
 package io.levee.activemq.lifecycle;
 
-import static io.levee.Branches.xid;
 import static io.levee.activemq.lifecycle.Clients.connect;
 import static io.levee.activemq.lifecycle.Clients.drain;
 import static io.levee.activemq.lifecycle.Clients.receive;
 import static io.levee.system.TestBroker.LIMIT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,6 +56,7 @@ import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.command.XATransactionId;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -107,6 +108,14 @@ final class ClusterFailoverTest {
     return TRIPWIRE.arm(point, () -> transferTo(next));
   }
 
+  private static Xid xid(String name) {
+    XATransactionId xid = new XATransactionId();
+    xid.setFormatId(1);
+    xid.setGlobalTransactionId(name.getBytes(UTF_8));
+    xid.setBranchQualifier(new byte[] {1});
+    return xid;
+  }
+
   private static XAResource sendInBranch(XAConnection connection, Xid xid, String queue)
       throws Exception {
     XASession session = connection.createXASession();
@@ -132,7 +141,7 @@ final class ClusterFailoverTest {
   void everythingStoredFailsOverAndTheDeposedLeaderCanLeadAgain() throws Exception {
     TestBroker first = cluster.awaitLeader();
     ActiveMQTopic prices = new ActiveMQTopic("prices");
-    Xid branch = xid(1);
+    Xid branch = xid("prepared");
     try (XAConnection manager = connectXa()) {
       sendInBranch(manager, branch, "booked").prepare(branch);
     }
@@ -225,7 +234,7 @@ final class ClusterFailoverTest {
   @ParameterizedTest
   @EnumSource(names = {"BEFORE_PREPARE", "BEFORE_COMMIT", "BEFORE_ROLLBACK"})
   void anXaStepWithoutReplyIsCompletedByTheNextLeader(Point point) throws Exception {
-    Xid branch = xid(2 + point.ordinal());
+    Xid branch = xid(point.name());
     try (XAConnection manager = connectXa()) {
       XAResource resource = sendInBranch(manager, branch, "xa");
       CompletableFuture<Void> deposed = deposeAt(point);
