@@ -220,8 +220,11 @@ final class EditableQueue extends BudgetedQueue {
     }
   }
 
-  long brokerMemoryLimit() {
-    return brokerService.getSystemUsage().getMemoryUsage().getLimit();
+  /** Returns how many bytes a walk may hold now. The broker does not count them. */
+  long roomForMatches() {
+    long limit = brokerService.getSystemUsage().getMemoryUsage().getLimit();
+    long free = stored.session().memory().ceiling().freeBytes(memoryUsage);
+    return Math.clamp(free, limit / 128, limit / 8);
   }
 
   /** Every message that has been sent so far has a lower broker sequence number. */

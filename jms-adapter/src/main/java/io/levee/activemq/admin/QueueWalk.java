@@ -51,7 +51,7 @@ final class QueueWalk {
   private final int max;
 
   /** The copies of a batch count against the broker's memory until its commit. */
-  private final long batchBytes;
+  private long batchBytes;
 
   private Reader reader;
   private QueueBatch batches;
@@ -75,7 +75,6 @@ final class QueueWalk {
     this.context = context;
     this.filter = filter;
     this.max = max > 0 ? max : Integer.MAX_VALUE;
-    this.batchBytes = Math.min(QueueBatch.MAX_BYTES, queue.brokerMemoryLimit() / 16);
   }
 
   /** Shows each match to {@code each}, and returns their number. */
@@ -155,13 +154,13 @@ final class QueueWalk {
 
   /** Works in rounds, because the matches in a temporary store need not fit into the heap. */
   private void visit(PendingMessageCursor part) throws Exception {
-    long mostBytes = max == 1 ? 0 : queue.brokerMemoryLimit() / 8;
-    long bytes = mostBytes;
+    long bytes = max == 1 ? 0 : Long.MAX_VALUE;
     MessageId lastMissed = null;
     boolean more = true;
     while (more && done < max) {
       List<MessageReference> pagedIn;
       List<Message> matches;
+      bytes = Math.min(bytes, queue.roomForMatches());
       synchronized (queue.paging()) { // a page between the two would be in neither
         pagedIn = queue.pagedIn();
         matches = queue.find(part, this::isWanted, bytes);
@@ -169,7 +168,7 @@ final class QueueWalk {
       visitPagedIn(pagedIn);
       long found = matches.stream().mapToLong(Message::getSize).sum();
       more = found > bytes;
-      bytes = Math.min(mostBytes, 2 * found);
+      bytes = max == 1 ? 0 : 2 * found;
       List<MessageId> missed = apply(matches, Optional.of(part), false);
       if (!missed.isEmpty() && part.isTransient()) {
         if (missed.get(0).equals(lastMissed)) {
@@ -235,6 +234,7 @@ final class QueueWalk {
   private List<MessageId> apply(
       List<Message> matches, Optional<PendingMessageCursor> part, boolean evenDispatched)
       throws Exception {
+    batchBytes = Math.min(QueueBatch.MAX_BYTES, queue.roomForMatches() / 2);
     List<MessageId> missed = new ArrayList<>();
     boolean endsAtMiss = part.filter(PendingMessageCursor::isTransient).isPresent();
     for (int next = 0; next < matches.size() && done < max && (missed.isEmpty() || !endsAtMiss); ) {

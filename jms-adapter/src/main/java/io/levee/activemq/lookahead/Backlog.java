@@ -144,11 +144,20 @@ final class Backlog {
         && heldBytes(consumer) < usage.getLimit() / 100 * BATCH_PERCENT;
   }
 
-  /** ActiveMQ's own figure lacks the messages that still wait for the consumer's socket. */
+  /**
+   * ActiveMQ's own figure lacks the messages that still wait for the consumer's socket. Those are
+   * within the last prefetch, so a large transaction is not summed again for each message.
+   */
   private static long heldBytes(Subscription consumer) {
-    return PrivateMembers.withDispatched(
-        (PrefetchSubscription) consumer,
-        held -> held.stream().mapToLong(MessageReference::getSize).sum());
+    long newest =
+        PrivateMembers.withDispatched(
+            (PrefetchSubscription) consumer,
+            held ->
+                held.reversed().stream()
+                    .limit(Math.max(1, consumer.getPrefetchSize()))
+                    .mapToLong(MessageReference::getSize)
+                    .sum());
+    return Math.max(newest, consumer.getInFlightMessageSize());
   }
 
   /** Pages in a new message that the cursor will never get. See {@link Shortcut#dispatch}. */

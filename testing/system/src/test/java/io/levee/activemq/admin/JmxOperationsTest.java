@@ -42,7 +42,9 @@ import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePoli
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.MessageId;
+import org.apache.activemq.management.CountStatisticImpl;
 import org.apache.activemq.store.MessageStore;
+import org.apache.activemq.usage.MemoryUsage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -372,6 +374,28 @@ final class JmxOperationsTest extends FaultCase {
         .isEqualTo(COUNT);
 
     assertNothingIsLeft();
+  }
+
+  /** The broker does not count the matches that an operation has read and not yet sent. */
+  @ParameterizedTest
+  @EnumSource(names = {"BEYOND_THE_MEMORY", "FILE_CURSOR"})
+  void aCopyOnAFullBrokerReadsFewMessagesAhead(Backlog kind) throws Exception {
+    fill(kind);
+    Queue source = (Queue) broker.getDestination(QUEUE);
+    CountStatisticImpl sent =
+        broker.getDestination(TARGET).getDestinationStatistics().getEnqueues();
+    MemoryUsage memory = broker.getSystemUsage().getMemoryUsage();
+    List<Long> ahead = new ArrayList<>();
+    MessageReferenceFilter all = (_, _) -> ahead.add(ahead.size() - sent.getCount());
+    memory.increaseUsage(2 * memory.getLimit());
+    await().until(() -> source.getMemoryUsage().getUsage() < 100_000);
+
+    assertThat(source.copyMatchingMessages(broker.getAdminConnectionContext(), all, TARGET, 0))
+        .isEqualTo(COUNT);
+
+    memory.decreaseUsage(2 * memory.getLimit());
+    assertThat(ahead.subList(100, COUNT)).allMatch(count -> count < 10); // 2 % of the memory
+    assertDelivers(TARGET, n -> true);
   }
 
   private QueueViewMBean fill(Backlog kind) throws Exception {
