@@ -44,6 +44,11 @@ public final class StoreGateway {
     return execute(List.of(intent), CommitDurability.SYNC);
   }
 
+  /** Commits a step of housekeeping. It needs no sync, because it is repeated if it is lost. */
+  public void tidy(Intent step) {
+    execute(List.of(step), CommitDurability.BUFFERED);
+  }
+
   public Receipt execute(List<Intent> intents, CommitDurability durability) {
     return commit(new Commit(intents, durability));
   }

@@ -77,7 +77,7 @@ public final class EraseChore implements Housekeeper.Chore {
       boolean whole = unreadable.first().isEmpty();
       if (whole || !found.isEmpty()) {
         long nextFrom = unreadable.first().map(key -> sequence(key)).orElse(next);
-        gateway.execute(
+        gateway.tidy(
             new Intent.Erase(destinationId, lane, found, nextFrom, done && whole, counters.low()));
       }
       from = next;
@@ -135,8 +135,7 @@ public final class EraseChore implements Housekeeper.Chore {
       more = findDelayed(left, found, unreadable);
       boolean done = !more && unreadable.first().isEmpty();
       if (done || !found.isEmpty()) {
-        gateway.execute(
-            new Intent.EraseDelayedEntries(queueId, schedule.generation(), found, done));
+        gateway.tidy(new Intent.EraseDelayedEntries(queueId, schedule.generation(), found, done));
       }
       if (more) {
         left = KeyRange.closedOpen(found.getLast().key().toArray(), left.end());
@@ -178,6 +177,6 @@ public final class EraseChore implements Housekeeper.Chore {
             return true;
           });
     }
-    gateway.execute(new Intent.Forget(destinationId, leftOver));
+    gateway.tidy(new Intent.Forget(destinationId, leftOver));
   }
 }

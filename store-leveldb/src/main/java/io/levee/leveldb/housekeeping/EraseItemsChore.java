@@ -48,7 +48,7 @@ public final class EraseItemsChore implements Housekeeper.Chore {
       done = keys.size() < BATCH_ITEMS;
       boolean whole = unreadable.first().isEmpty();
       if (whole || !keys.isEmpty()) {
-        gateway.execute(new Intent.EraseItems(id, keys, done && whole));
+        gateway.tidy(new Intent.EraseItems(id, keys, done && whole));
       }
       from = keys.isEmpty() ? from : keys.getLast();
       if (whole) {

@@ -84,6 +84,6 @@ public final class SweepChore implements Housekeeper.Chore {
       }
     }
     long next = last[0] < lane.tail() ? last[0] + 1 : 0;
-    gateway.execute(new Intent.Sweep(topic.id(), candidates, next, topic.sweepGeneration()));
+    gateway.tidy(new Intent.Sweep(topic.id(), candidates, next, topic.sweepGeneration()));
   }
 }

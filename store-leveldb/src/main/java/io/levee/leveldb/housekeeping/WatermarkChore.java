@@ -73,7 +73,7 @@ public final class WatermarkChore implements Housekeeper.Chore {
       first[0] = Keys.sequenceOf(e.key().orElseThrow(() -> e));
     }
     if (first[0] > lane.low()) {
-      gateway.execute(new Intent.RaiseLow(place.destinationId(), place.lane(), first[0]));
+      gateway.tidy(new Intent.RaiseLow(place.destinationId(), place.lane(), first[0]));
     }
   }
 }

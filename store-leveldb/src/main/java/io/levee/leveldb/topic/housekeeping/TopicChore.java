@@ -20,7 +20,6 @@ import io.levee.leveldb.topic.StoredTopics;
 import io.levee.leveldb.topic.TopicPages;
 import io.levee.leveldb.visible.VisibleTopics.View;
 import io.levee.store.Bytes;
-import io.levee.store.CommitDurability;
 import io.levee.store.topic.TopicMessage;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -105,7 +104,7 @@ public final class TopicChore implements Housekeeper.Chore {
   }
 
   private void trim(View view, Beginning beginning) {
-    execute(new Intent.Trim(view.id(), beginning, removed -> {}));
+    gateway.tidy(new Intent.Trim(view.id(), beginning, removed -> {}));
   }
 
   private void erase(View view, Stop stopping) {
@@ -133,7 +132,7 @@ public final class TopicChore implements Housekeeper.Chore {
   private void erase(View view, Intent.ErasePacks packs) {
     view.removing().lock();
     try {
-      execute(packs);
+      gateway.tidy(packs);
     } finally {
       view.removing().unlock();
     }
@@ -154,7 +153,7 @@ public final class TopicChore implements Housekeeper.Chore {
                 return found.size() < BATCH_PACKS;
               });
       if (!found.isEmpty()) {
-        execute(new Intent.EraseDelayed(topicId, found));
+        gateway.tidy(new Intent.EraseDelayed(topicId, found));
       }
       from = exhausted ? Due.NEVER : last[0].next();
     }
@@ -170,7 +169,7 @@ public final class TopicChore implements Housekeeper.Chore {
   private void forgetRemovals(int id) {
     List<Removal> left = DueRemovals.find(engine, id, Long.MAX_VALUE);
     while (!left.isEmpty()) {
-      execute(new Intent.EndRemovals(id, left));
+      gateway.tidy(new Intent.EndRemovals(id, left));
       left = DueRemovals.find(engine, id, Long.MAX_VALUE);
     }
   }
@@ -247,10 +246,5 @@ public final class TopicChore implements Housekeeper.Chore {
     long lastOr(long none) {
       return packs.isEmpty() ? none : packs.getLast().last();
     }
-  }
-
-  /** Does not sync: if a power cut loses the commit, the chore repeats it. */
-  private void execute(Intent intent) {
-    gateway.execute(List.of(intent), CommitDurability.BUFFERED);
   }
 }
