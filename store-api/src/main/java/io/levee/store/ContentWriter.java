@@ -20,6 +20,11 @@ public interface ContentWriter extends AutoCloseable {
    */
   void write(byte[] bytes, int offset, int length);
 
+  /** Like {@link #write(byte[], int, int)}, but the store need not copy the bytes. */
+  default void write(Bytes bytes) {
+    write(bytes.toArray(), 0, bytes.size());
+  }
+
   /**
    * Writes the remaining data and returns the payload's handle. The payload becomes durable with
    * the commit of the message that uses it.

@@ -192,15 +192,25 @@ public final class JmsMessages {
   }
 
   private static Bytes bytes(ByteSequence content) {
-    // The broker never changes a marshalled content, so an array that holds nothing else is shared.
-    return content.getLength() == content.getData().length
+    return isShareable(content)
         ? Bytes.wrap(content.getData())
         : Bytes.copyOf(content.getData(), content.getOffset(), content.getLength());
   }
 
+  /**
+   * The broker never changes a marshalled content, so an array that holds nothing else is shared.
+   */
+  private static boolean isShareable(ByteSequence content) {
+    return content.getLength() == content.getData().length;
+  }
+
   private static Content stream(ByteSequence content, ContentWriter writer) {
     try (writer) {
-      writer.write(content.getData(), content.getOffset(), content.getLength());
+      if (isShareable(content)) {
+        writer.write(bytes(content));
+      } else {
+        writer.write(content.getData(), content.getOffset(), content.getLength());
+      }
       return writer.finish();
     }
   }

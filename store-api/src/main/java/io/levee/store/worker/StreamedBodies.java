@@ -1,5 +1,6 @@
 package io.levee.store.worker;
 
+import io.levee.store.Bytes;
 import io.levee.store.Content;
 import io.levee.store.ContentWriter;
 import io.levee.store.Message;
@@ -169,6 +170,11 @@ public final class StreamedBodies {
     @Override
     public void write(byte[] bytes, int offset, int length) {
       writer.write(bytes, offset, length);
+    }
+
+    @Override
+    public void write(Bytes bytes) {
+      writer.write(bytes);
     }
 
     @Override

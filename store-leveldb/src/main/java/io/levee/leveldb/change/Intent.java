@@ -592,11 +592,12 @@ public sealed interface Intent {
   }
 
   /** Write a piece of a streamed body. */
-  record WriteChunk(long contentId, int ordinal, Bytes bytes, boolean last) implements Growing {
+  record WriteChunk(long contentId, int ordinal, Bytes bytes, int from, int length, boolean last)
+      implements Growing {
 
     @Override
     public long weightBytes() {
-      return 64L + bytes.size();
+      return 64L + length;
     }
   }
 

@@ -91,19 +91,19 @@ final class ContentPlanner {
                   + " the body again.")
               .formatted(intent.ordinal(), intent.contentId(), streamed.chunkCount()));
     }
-    if (streamed.size() + intent.bytes().size() > draft.limits().maxBodyBytes()) {
+    if (streamed.size() + intent.length() > draft.limits().maxBodyBytes()) {
       throw new StoreException(
           Code.MESSAGE_TOO_LARGE,
           "Cannot stream a body of at least %d bytes: the limit is %d bytes."
-              .formatted(streamed.size() + intent.bytes().size(), draft.limits().maxBodyBytes()));
+              .formatted(streamed.size() + intent.length(), draft.limits().maxBodyBytes()));
     }
     draft.add(
         new ChunkWritten(
             intent.contentId(),
             intent.ordinal(),
             intent.bytes(),
-            0,
-            intent.bytes().size(),
+            intent.from(),
+            intent.length(),
             intent.last()));
     draft.outcome(Status.APPLIED, null);
   }

@@ -17,7 +17,7 @@ public final class StreamingContentWriter implements ContentWriter {
   private final StoreGateway gateway;
   private final long contentId;
   private final long maxBytes;
-  private final byte[] chunk;
+  private byte[] chunk;
   private int filled;
   private int chunkCount;
   private long size;
@@ -35,8 +35,18 @@ public final class StreamingContentWriter implements ContentWriter {
 
   @Override
   public void write(byte[] bytes, int offset, int length) {
-    requireOpen();
     Objects.checkFromIndexSize(offset, length, bytes.length);
+    append(Bytes.wrap(bytes), offset, length, false);
+  }
+
+  @Override
+  public void write(Bytes bytes) {
+    append(bytes, 0, bytes.size(), true);
+  }
+
+  /** Whole chunks of an {@code immutable} source reach the log without a copy. */
+  private void append(Bytes source, int offset, int length, boolean immutable) {
+    requireOpen();
     if (size + length > maxBytes) {
       throw new StoreException(
           Code.MESSAGE_TOO_LARGE,
@@ -46,11 +56,16 @@ public final class StreamingContentWriter implements ContentWriter {
     int done = 0;
     while (done < length) {
       if (filled == chunk.length) {
-        send(false);
+        sendFilled(false);
+        chunk = new byte[chunk.length]; // the store may keep the last one
       }
       int part = Math.min(length - done, chunk.length - filled);
-      System.arraycopy(bytes, offset + done, chunk, filled, part);
-      filled += part;
+      if (immutable && part == chunk.length) {
+        send(source, offset + done, part, false);
+      } else {
+        source.copyTo(offset + done, chunk, filled, part);
+        filled += part;
+      }
       done += part;
     }
     size += length;
@@ -63,19 +78,22 @@ public final class StreamingContentWriter implements ContentWriter {
     gateway.execute(List.of(intent), CommitDurability.BUFFERED);
   }
 
-  private void send(boolean last) {
-    Bytes piece = Bytes.copyOf(chunk, 0, filled);
-    sending = true;
-    execute(new Intent.WriteChunk(contentId, chunkCount, piece, last));
-    sending = false;
-    chunkCount += piece.isEmpty() ? 0 : 1;
+  private void sendFilled(boolean last) {
+    send(Bytes.wrap(chunk), 0, filled, last);
     filled = 0;
+  }
+
+  private void send(Bytes source, int from, int length, boolean last) {
+    sending = true;
+    execute(new Intent.WriteChunk(contentId, chunkCount, source, from, length, last));
+    sending = false;
+    chunkCount += length == 0 ? 0 : 1;
   }
 
   @Override
   public Content finish() {
     requireOpen();
-    send(true);
+    sendFilled(true);
     ended = true;
     return new Content(contentId, size, chunk.length);
   }

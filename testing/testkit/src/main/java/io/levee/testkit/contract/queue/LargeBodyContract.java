@@ -20,6 +20,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -188,6 +189,26 @@ public abstract class LargeBodyContract extends StoreContractCase {
     assertThat(info(ORDERS).messageBytes()).isEqualTo(body.size() + 1L);
     reopen();
     assertThat(wholeBody(store, position)).isEqualTo(body);
+  }
+
+  @Test
+  void aBodyIsStreamedFromSharedBytesAndFromAReusedArray() {
+    int chunk = stream(Bytes.EMPTY, 1).chunkBytes();
+    for (int first : new int[] {0, 1, chunk}) {
+      for (int shared : new int[] {chunk - 1, 2 * chunk, 2 * chunk + 1}) {
+        Bytes whole = bytes(first + shared);
+        byte[] array = whole.toArray();
+        try (ContentWriter writer = store.newContent()) {
+          writer.write(array, 0, first);
+          Arrays.fill(array, 0, first, (byte) 0);
+          writer.write(Bytes.copyOf(array, first, shared));
+
+          Position position = put(ORDERS, Message.of(Bytes.EMPTY, writer.finish()));
+
+          assertThat(wholeBody(store, position)).as("%d and %d", first, shared).isEqualTo(whole);
+        }
+      }
+    }
   }
 
   @Test
