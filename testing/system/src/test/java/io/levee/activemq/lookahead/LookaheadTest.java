@@ -3,22 +3,12 @@ package io.levee.activemq.lookahead;
 import static io.levee.Branches.prepareBranch;
 import static io.levee.Branches.xid;
 import static io.levee.Jms.started;
-import static io.levee.Tasks.inBackground;
-import static io.levee.Tasks.task;
 import static io.levee.Tasks.until;
-import static io.levee.activemq.AdapterInternals.handle;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.destination.QueueStoreAdapter;
-import io.levee.store.CommitDurability;
-import io.levee.store.MessageStore;
-import io.levee.store.StoreTransaction;
-import io.levee.system.Setups;
 import io.levee.system.TestBroker;
-import jakarta.jms.BytesMessage;
-import jakarta.jms.Connection;
-import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -26,78 +16,33 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Enumeration;
-import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import javax.transaction.xa.Xid;
-import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.MutableBrokerFilter;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.filter.FunctionCallExpression;
 import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.function.FilterFunction;
-import org.assertj.core.util.introspection.FieldSupport;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers whose messages come after a backlog that they cannot take. */
 @Tag("slow")
-final class LookaheadTest {
-
-  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("work");
-  private static final String WANTED = "JMSType = 'wanted'";
-  private static final int PAGE = 10;
-  private static final int BACKLOG = 100;
-
-  /** Changes a message or its producer before the send. */
-  private interface Detail {
-    void apply(int number, Message message, MessageProducer producer) throws JMSException;
-  }
-
-  @TempDir Path directory;
-  @AutoClose private TestBroker broker;
-  private int bodyBytes = 100;
-
-  private void start(Consumer<PolicyEntry> more) throws Exception {
-    broker =
-        TestBroker.levee(directory)
-            .with(service -> {
-              service.getSystemUsage().getMemoryUsage().setLimit(2 << 20);
-              PolicyEntry policy = Setups.defaultPolicy(service);
-              policy.setMaxPageSize(PAGE);
-              policy.setExpireMessagesPeriod(0); // the scan would hide a missing wake-up
-              more.accept(policy);
-            });
-    broker.start();
-  }
-
-  private void start() throws Exception {
-    start(_ -> {});
-  }
+final class LookaheadTest extends LookaheadCase {
 
   /** The backlog is in the cache, in the store, in a full cache, or in a page that fills memory. */
   @ParameterizedTest
@@ -188,130 +133,6 @@ final class LookaheadTest {
     socket.complete(null);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aConsumerAtTheEndGetsAMessageBeforeItIsStored(boolean cache) throws Exception {
-    start(policy -> policy.setUseCache(cache));
-    send("other", 0, BACKLOG);
-    MessageConsumer consumer =
-        session(10, Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE, WANTED);
-    Session session = session(1, Session.AUTO_ACKNOWLEDGE);
-    MessageProducer producer = session.createProducer(QUEUE);
-
-    for (int number : List.of(1000, 1001)) {
-      Message next = awaitShortcut(message(session, "wanted", number));
-      FutureTask<Void> send = task(() -> producer.send(next));
-      CompletableFuture<Void> writer = stopWriter();
-      try {
-        new Thread(send).start();
-        if (number == 1000) { // the first dispatch of an unstored message needs a delivery mark
-          until(() -> allStacks().contains("DeliveryMark.cover"));
-          writer.complete(null);
-        }
-        expect(consumer, number, number + 1);
-        assertThat(send.isDone() && !writer.isDone()).as("confirmed without a write").isFalse();
-      } finally {
-        writer.complete(null);
-      }
-      send.get();
-    }
-
-    broker.stop();
-    broker.start();
-    expect(consumer(10, WANTED), 1000, 1002);
-    assertOnlyLeft(0, BACKLOG);
-  }
-
-  private static String allStacks() {
-    return Arrays.deepToString(Thread.getAllStackTraces().values().toArray());
-  }
-
-  /** The store completes no commit until the result is completed. */
-  private CompletableFuture<Void> stopWriter() throws Exception {
-    CompletableFuture<Void> stopped = new CompletableFuture<>();
-    CompletableFuture<Void> resumed = new CompletableFuture<>();
-    StoreTransaction transaction = handle(broker.adapter()).call(MessageStore::begin);
-    transaction.beforeVisible(_ -> {
-      stopped.complete(null);
-      resumed.join();
-    });
-    var _ = transaction.commitAsync(CommitDurability.BUFFERED);
-    stopped.join();
-    return resumed;
-  }
-
-  /** Each producer mixes the three kinds of send, which reach the consumer on different paths. */
-  @ParameterizedTest
-  @CsvSource({"1, false", "1, true", "3, false", "3, true"})
-  void newMessagesKeepTheOrderOfTheirProducer(int producers, boolean cache) throws Exception {
-    start(policy -> policy.setUseCache(cache));
-    send("other", 0, BACKLOG);
-    MessageConsumer consumer = consumer(5, WANTED);
-    List<FutureTask<Void>> tasks = new ArrayList<>();
-    for (int id = 1; id <= producers; id++) {
-      int first = id * 1000;
-      tasks.add(new FutureTask<>(() -> sendInAllWays(first, first + 300)));
-      new Thread(tasks.getLast()).start();
-    }
-
-    int[] received = new int[producers + 1];
-    for (int count = 0; count < producers * 300; count++) {
-      int number = receive(consumer);
-      assertThat(number % 1000).isEqualTo(received[number / 1000]++);
-    }
-
-    for (FutureTask<Void> task : tasks) {
-      task.get();
-    }
-    assertOnlyLeft(0, BACKLOG);
-  }
-
-  private Void sendInAllWays(int from, int to) throws JMSException {
-    Random random = new Random(from);
-    ActiveMQConnection connection = (ActiveMQConnection) broker.connect("");
-    Session plain = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-    Session transacted = connection.createSession(Session.SESSION_TRANSACTED);
-    MessageProducer inTransaction = transacted.createProducer(QUEUE);
-    MessageProducer outside = plain.createProducer(QUEUE);
-    for (int number = from; number < to; ) {
-      if (random.nextInt(3) == 0) {
-        for (int end = Math.min(to, number + 1 + random.nextInt(2)); number < end; number++) {
-          inTransaction.send(message(transacted, "wanted", number));
-        }
-        transacted.commit();
-      } else {
-        connection.setUseAsyncSend(random.nextBoolean());
-        outside.send(message(plain, "wanted", number++));
-      }
-      LockSupport.parkNanos(random.nextInt(3) * 1_000_000L);
-    }
-    return null;
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {Session.AUTO_ACKNOWLEDGE, Session.SESSION_TRANSACTED})
-  void aNewMessageThatItsConsumerLeavesGoesToTheNextOnce(int mode) throws Exception {
-    start(policy -> policy.setUseCache(false));
-    send("other", 0, BACKLOG);
-    Session session = session(1, mode);
-    MessageProducer producer = session.createProducer(QUEUE);
-    try (Session first = session(10, Session.CLIENT_ACKNOWLEDGE)) {
-      MessageConsumer consumer = first.createConsumer(QUEUE, WANTED);
-      for (int number = BACKLOG; number < BACKLOG + 5; number++) {
-        queue().iterate();
-        producer.send(message(session, "wanted", number));
-        if (session.getTransacted()) {
-          session.commit();
-        }
-        expect(consumer, number, number + 1);
-      }
-    }
-
-    awaitClose();
-    expectAndClose(consumer(10, null), BACKLOG, BACKLOG + 5);
-    assertOnlyLeft(0, BACKLOG);
-  }
-
   /** The page has the message while it is still acknowledged, and does not change afterwards. */
   @Test
   void aRollbackAfterItsConsumerHasGoneReachesTheNextConsumer() throws Exception {
@@ -336,43 +157,6 @@ final class LookaheadTest {
 
     expect(next, 1000, 1001);
     assertOnlyLeft(0, BACKLOG);
-  }
-
-  @Test
-  void aPurgeBesideNewMessagesLeavesNothingOfTheBacklog() throws Exception {
-    start(policy -> policy.setUseCache(false));
-    session(10_000, Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE, WANTED);
-    Session session = session(1, Session.AUTO_ACKNOWLEDGE);
-    MessageProducer producer = session.createProducer(QUEUE);
-    for (int round = 0; round < 5; round++) {
-      send("other", 0, 5 * BACKLOG);
-      queue().iterate();
-      queue().iterate();
-      Future<Void> purge = inBackground(() -> queue().purge());
-      while (!purge.isDone()) {
-        producer.send(message(session, "wanted", 1000));
-      }
-
-      purge.get();
-      try (var browser = session.createBrowser(QUEUE, "JMSType = 'other'")) {
-        assertThat(browser.getEnumeration().hasMoreElements()).isFalse();
-      }
-    }
-  }
-
-  @Test
-  void theUrgentMessageOfANewTransactionComesFirst() throws Exception {
-    start(policy -> policy.setPrioritizedMessages(true));
-    send("other", 0, BACKLOG);
-    MessageConsumer consumer = consumer(10, WANTED);
-    send("wanted", 999, 1000);
-    expect(consumer, 999, 1000);
-    queue().iterate();
-
-    send("wanted", 1000, 1002, (number, _, producer) -> producer.setPriority(number - 996));
-
-    expect(consumer, 1001, 1002);
-    expect(consumer, 1000, 1001);
   }
 
   @Test
@@ -708,13 +492,6 @@ final class LookaheadTest {
     return started(new ActiveMQXAConnectionFactory(broker.url()).createXAConnection());
   }
 
-  /** On a busy machine, a consumer needs several passes to reach the end. */
-  private Message awaitShortcut(Message message) throws Exception {
-    Lookahead lookahead = FieldSupport.EXTRACTION.fieldValue("lookahead", Lookahead.class, queue());
-    until(() -> !queue().iterate() && lookahead.isWanted((ActiveMQMessage) message));
-    return message;
-  }
-
   private void holdDispatchOf(String type, CompletableFuture<Void> until) throws Exception {
     until.completeOnTimeout(null, TestBroker.LIMIT.toSeconds() + 5, TimeUnit.SECONDS);
     var chain = (MutableBrokerFilter) broker.service().getBroker();
@@ -728,84 +505,5 @@ final class LookaheadTest {
             super.preProcessDispatch(dispatch);
           }
         });
-  }
-
-  private Queue queue() throws Exception {
-    return (Queue) broker.service().getDestination(QUEUE);
-  }
-
-  private Session session(int prefetch, int mode) throws JMSException {
-    return broker.connect("jms.prefetchPolicy.all=" + prefetch).createSession(mode);
-  }
-
-  private MessageConsumer consumer(int prefetch, String selector) throws JMSException {
-    return session(prefetch, Session.AUTO_ACKNOWLEDGE).createConsumer(QUEUE, selector);
-  }
-
-  private void send(String type, int from, int to) throws JMSException {
-    send(type, from, to, (_, _, _) -> {});
-  }
-
-  private void send(String type, int from, int to, Detail detail) throws JMSException {
-    try (Connection connection = broker.connect("")) {
-      Session session = connection.createSession(Session.SESSION_TRANSACTED);
-      MessageProducer producer = session.createProducer(QUEUE);
-      producer.setDeliveryMode(DeliveryMode.PERSISTENT);
-      int batch = 200_000 / (bodyBytes + 1024);
-      for (int number = from; number < to; number++) {
-        Message message = message(session, type, number);
-        detail.apply(number, message, producer);
-        producer.send(message);
-        if (number % batch == 0 || number == to - 1) {
-          session.commit();
-        }
-      }
-    }
-  }
-
-  private Message message(Session session, String type, int number) throws JMSException {
-    BytesMessage message = session.createBytesMessage();
-    message.writeBytes(new byte[bodyBytes]);
-    message.setJMSType(type);
-    message.setIntProperty("number", number);
-    return message;
-  }
-
-  private int receive(MessageConsumer consumer) throws JMSException {
-    Message message = consumer.receive(TestBroker.LIMIT.toMillis());
-    assertThat(message).isNotNull();
-    if (message instanceof BytesMessage bytes) {
-      assertThat(bytes.getBodyLength()).isEqualTo(bodyBytes);
-    }
-    return message.getIntProperty("number");
-  }
-
-  private void expect(MessageConsumer consumer, int from, int to) throws JMSException {
-    for (int number = from; number < to; number++) {
-      assertThat(receive(consumer)).isEqualTo(number);
-    }
-  }
-
-  private void expectAndClose(MessageConsumer consumer, int from, int to) throws Exception {
-    expect(consumer, from, to);
-    consumer.close();
-    awaitClose();
-  }
-
-  /** A client's close has no reply, so a consumer on another connection could overtake it. */
-  private void awaitClose() {
-    until(() -> queue().getConsumers().isEmpty());
-  }
-
-  /** Drains the queue, after which each of its counts must be zero. */
-  private void assertOnlyLeft(int from, int to) throws Exception {
-    Queue queue = queue();
-    until(() -> queue.getPendingMessageCount() == to - from);
-    expect(consumer(10, null), from, to);
-    until(() -> queue.getPendingMessageCount() == 0);
-    until(() -> queue.getMemoryUsage().getUsage() == 0);
-    assertThat(queue.getMessageStore().getMessageCount()).isZero();
-    assertThat(queue.getMessages().size()).isZero();
-    assertThat(queue.getDestinationStatistics().getDuplicateFromStore().getCount()).isZero();
   }
 }
