@@ -156,7 +156,7 @@ class ModuleDirectionTest {
         .check(LEVEE);
     noClasses()
         .that()
-        .resideOutsideOfPackage("io.levee.micrometer..")
+        .resideOutsideOfPackages("io.levee.micrometer..", "io.levee.spring..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("io.micrometer..")
@@ -199,6 +199,7 @@ class ModuleDirectionTest {
             "io.levee.activemq..",
             "io.levee.cli..",
             "io.levee.perf..",
+            "io.levee.spring",
             "io.levee.system",
             "io.levee.faults.cluster..",
             "io.levee.faults.shared..",

@@ -15,6 +15,7 @@ import picocli.CommandLine.ParseResult;
       RunCommand.class,
       ReportCommand.class,
       GenerateCommand.class,
+      FeaturesScenario.class,
       HeadLatency.class,
       BackupPause.class,
       ArchiveScenario.class,

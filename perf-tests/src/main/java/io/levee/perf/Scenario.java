@@ -94,7 +94,7 @@ abstract class Scenario implements Callable<Integer> {
     print("* %-44s %,16.2f %s, must be %s: %s", name, value, unit, bound, held ? "met" : "NOT MET");
   }
 
-  private void add(String name, double value, String unit, String bound, boolean held) {
+  final void add(String name, double value, String unit, String bound, boolean held) {
     verdicts.add(new Verdict(name, name, new Spread(value, value, value), unit, bound, held, ""));
   }
 

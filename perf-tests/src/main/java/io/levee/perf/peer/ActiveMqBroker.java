@@ -6,16 +6,12 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import javax.management.ObjectName;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.jmx.BrokerMBeanSupport;
-import org.apache.activemq.broker.jmx.QueueViewMBean;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationStatistics;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
-import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.usage.SystemUsage;
 
@@ -38,7 +34,7 @@ final class ActiveMqBroker extends BrokerPeer {
     broker.setBrokerName(name);
     broker.setDataDirectoryFile(directory.toFile());
     broker.setPersistenceAdapter(store);
-    broker.setUseJmx(mode == BrokerMode.JMX || mode == BrokerMode.STOCK);
+    broker.setUseJmx(mode == BrokerMode.STOCK);
     if (broker.isUseJmx()) {
       broker.getManagementContext().setCreateConnector(false);
     }
@@ -96,17 +92,6 @@ final class ActiveMqBroker extends BrokerPeer {
         store instanceof LeveePersistenceAdapter levee
             ? levee.metrics().orElseThrow().status().commitNumber()
             : 0);
-  }
-
-  @Override
-  public int moveAll(String fromQueue, String toQueue) throws Exception {
-    ObjectName name =
-        BrokerMBeanSupport.createDestinationName(
-            broker.getBrokerObjectName(), new ActiveMQQueue(fromQueue));
-    QueueViewMBean queue =
-        (QueueViewMBean)
-            broker.getManagementContext().newProxyInstance(name, QueueViewMBean.class, false);
-    return queue.moveMatchingMessagesTo("", toQueue);
   }
 
   @Override

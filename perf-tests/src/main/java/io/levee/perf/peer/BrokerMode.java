@@ -4,8 +4,6 @@ package io.levee.perf.peer;
 public enum BrokerMode {
   /** JMX is off, and destinations have their default policy. */
   DEFAULT,
-  /** JMX is on, without a remote connector. */
-  JMX,
   /** Queues are not scanned periodically for expired messages. */
   NO_EXPIRY_SCAN,
   /** As in the distribution's activemq.xml: JMX, advisories, and 70 % of the heap for messages. */

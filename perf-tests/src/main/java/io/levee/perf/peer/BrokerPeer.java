@@ -48,16 +48,6 @@ public class BrokerPeer implements AutoCloseable {
   }
 
   /**
-   * Moves all messages of a queue through JMX, in {@link BrokerMode#JMX}.
-   *
-   * @return how many were moved
-   * @throws UnsupportedOperationException when the broker is not ActiveMQ Classic
-   */
-  public int moveAll(String fromQueue, String toQueue) throws Exception {
-    throw new UnsupportedOperationException("only ActiveMQ Classic has a QueueView");
-  }
-
-  /**
    * Reads its counters, in the broker's own process.
    *
    * @throws UnsupportedOperationException when the broker is not ActiveMQ Classic

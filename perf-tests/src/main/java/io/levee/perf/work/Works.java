@@ -37,7 +37,6 @@ public final class Works {
               Map.entry("sends", Works::sends),
               Map.entry("durable-topic-sends", DurableTopicSends::new),
               Map.entry("fan-outs", FanOuts::new),
-              Map.entry("moves", Moves::new),
               Map.entry("disk-use", DiskUse::new),
               Map.entry(INTERLEAVED, InterleavedDrains::new),
               Map.entry("catch-ups", CatchUps::new),

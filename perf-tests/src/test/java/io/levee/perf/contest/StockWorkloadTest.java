@@ -220,7 +220,7 @@ final class StockWorkloadTest {
 
   @ParameterizedTest
   @CsvSource({
-    "true, moves, false, does not support 'stockBrokers'",
+    "true, expiries, false, does not support 'stockBrokers'",
     "false, sends, true, needs 'stockBrokers'"
   })
   void unsupportedTrialsAreRejected(boolean stock, String work, boolean cold, String message)

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.levee.perf.result.Setting;
-import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.activemq.broker.BrokerRegistry;
-import org.apache.activemq.command.ActiveMQMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,24 +88,6 @@ class BrokerWorkTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {0, 1})
-  void aMoveTakesTheWholeBacklogAsItWasSent(long syncSends) throws Exception {
-    Setting setting = new Setting(Map.of("waiting", 450L, "syncSends", syncSends));
-    try (Moves work = new Moves("memory", directory, setting)) {
-      work.prepare();
-      for (int round = 0; round < 2; round++) {
-        work.ready();
-        assertThat(work.turn(0).operations()).isEqualTo(450);
-      }
-
-      Session session = work.session(Session.AUTO_ACKNOWLEDGE);
-      ActiveMQMessage moved =
-          (ActiveMQMessage) session.createConsumer(session.createQueue("orders")).receive(60_000);
-      assertThat(moved.isResponseRequired()).isEqualTo(syncSends == 1);
-    }
-  }
-
   @Test
   void aPlanWithBothLimitsEndsAtTheFirst() {
     Plan plan = Plan.seconds(1).atMost(100);
@@ -123,8 +103,6 @@ class BrokerWorkTest {
     assertRejected("fan-outs", "artemis", Map.of("queues", 10L), "remove the peer 'artemis'");
     assertRejected("fan-outs", "levee", Map.of("queues", 0L), "queues=0");
     assertRejected("fan-outs", "levee", Map.of("queues", 1L, "composite", 2L), "composite=2");
-    assertRejected("moves", "artemis", Map.of("waiting", 1L), "remove the peer 'artemis'");
-    assertRejected("moves", "levee", Map.of("waiting", 0L), "at least 1");
   }
 
   private void assertRejected(String work, String peer, Map<String, Long> setting, String message) {
