@@ -116,18 +116,7 @@ final class BrokerFeatures {
                         b.removeQueues();
                         return created;
                       })),
-          row(
-              "jms-subscribe",
-              20,
-              (b, n) ->
-                  timed(
-                      n,
-                      () -> {
-                        subscribe(b, n);
-                        int created = b.view().getInactiveDurableTopicSubscribers().length;
-                        unsubscribe(b, n);
-                        return created;
-                      })),
+          row("jms-subscribe", 20, BrokerFeatures::subscribeAndUnsubscribe),
           row(
               "jmx-purge",
               500,
@@ -292,6 +281,17 @@ final class BrokerFeatures {
     } finally {
       unsubscribe(b, COPIES);
     }
+  }
+
+  /** An unsubscribe fails unless the subscription exists. */
+  private static double subscribeAndUnsubscribe(ManagedBroker b, int n) throws Exception {
+    return timed(
+        0,
+        () -> {
+          subscribe(b, n);
+          unsubscribe(b, n);
+        },
+        () -> b.view().getInactiveDurableTopicSubscribers().length);
   }
 
   private static void subscribe(ManagedBroker b, int n) throws Exception {

@@ -315,7 +315,8 @@ final class CommandFeatures {
     Path errors = Files.createTempFile("levee", ".log");
     Launcher levee =
         Launcher.java(
-                List.of("--sun-misc-unsafe-memory-access=allow"),
+                List.of(
+                    "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"),
                 Class.forName("io.levee.cli.Main"))
             .arguments(Stream.of(words).map(String::valueOf).toList())
             .arguments("--json");

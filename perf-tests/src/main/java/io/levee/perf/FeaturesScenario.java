@@ -14,6 +14,7 @@ import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
@@ -64,7 +65,9 @@ final class FeaturesScenario extends Scenario {
       return super.call();
     }
     try (Workplace workplace = Workplace.below(directory())) {
-      Launcher java = Launcher.java(List.of(), Main.class).arguments(commandLine());
+      Launcher java =
+          Launcher.java(List.of("--enable-native-access=ALL-UNNAMED"), Main.class)
+              .arguments(commandLine());
       try (ChildProcess child =
           SyncDelayLibrary.preload(syncDelay, workplace.fresh("sync-delay"))
               .apply(java.arguments("--here").inheritIo())
@@ -124,7 +127,7 @@ final class FeaturesScenario extends Scenario {
   }
 
   private static boolean matches(Feature feature, String name) {
-    return feature.name().equals(name) || feature.name().startsWith(name + "-");
+    return feature.name().equals(name) || feature.name().split("-", 2)[0].equals(name);
   }
 
   private Row measure(Feature feature, FeatureBench bench) throws Exception {
@@ -132,26 +135,26 @@ final class FeaturesScenario extends Scenario {
     List<Work> sides =
         Stream.concat(Stream.of(feature.levee()), feature.peers().stream().map(Side::work))
             .toList();
-    // The large input comes first, so that its first round warms the JIT. The median drops that.
-    double[] onLarge = medians(sides, bench, 10 * small);
-    double[] onSmall = medians(sides, bench, small);
-    List<Times> times = new ArrayList<>();
-    for (int side = 0; side < sides.size(); side++) {
-      times.add(new Times(onSmall[side], onLarge[side]));
+    double[][] onSmall = new double[sides.size()][rounds];
+    double[][] onLarge = new double[sides.size()][rounds];
+    // The first round also warms the JIT, and the median drops it.
+    for (int round = 0; round < rounds; round++) {
+      for (int turn = 0; turn < sides.size(); turn++) {
+        int side = (round + turn) % sides.size();
+        onSmall[side][round] = bench.seconds(sides.get(side), small);
+        onLarge[side][round] = bench.seconds(sides.get(side), 10 * small);
+      }
     }
+    List<Times> times =
+        IntStream.range(0, sides.size())
+            .mapToObj(side -> new Times(median(onSmall[side]), median(onLarge[side])))
+            .toList();
     Side peer = feature.peers().getFirst();
     Times best = times.stream().skip(1).reduce(Times::faster).orElseThrow();
     return new Row(feature.name(), small, times.getFirst(), peer.name(), peer.bound(), best);
   }
 
-  private double[] medians(List<Work> sides, FeatureBench bench, int n) throws Exception {
-    double[][] seconds = new double[sides.size()][rounds];
-    for (int round = 0; round < rounds; round++) {
-      for (int turn = 0; turn < sides.size(); turn++) {
-        int side = (round + turn) % sides.size(); // so that none always follows the same one
-        seconds[side][round] = bench.seconds(sides.get(side), n);
-      }
-    }
-    return Stream.of(seconds).mapToDouble(each -> Spread.of(each).orElseThrow().median()).toArray();
+  private static double median(double[] seconds) {
+    return Spread.of(seconds).orElseThrow().median();
   }
 }

@@ -46,6 +46,7 @@ final class ManagedBroker implements AutoCloseable {
   final Connection jms;
   private final JMXConnector jmx;
 
+  @SuppressWarnings("BanJNDI") // the address is that of our own child process
   ManagedBroker(ClusterBuilder builder) throws Exception {
     cluster =
         builder
