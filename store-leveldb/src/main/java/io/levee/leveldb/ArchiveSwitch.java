@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a store from ending its archive by accident. A store has an archive if its last commit was
- * stamped for one, which every node of a cluster sees. A restore or a repair leaves the stamp out.
+ * stamped for one, which every node of a cluster sees. A restore leaves the stamp out.
  *
  * <p>The store does not resume the archive by itself: it may be a copy of the original's files.
  */

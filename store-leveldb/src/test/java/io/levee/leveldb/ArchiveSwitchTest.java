@@ -11,9 +11,12 @@ import io.levee.store.PageRequest;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store that has an archive keeps it until it is switched off. */
 final class ArchiveSwitchTest extends ArchiveCase {
@@ -84,11 +87,50 @@ final class ArchiveSwitchTest extends ArchiveCase {
     create();
     restore(root.resolve("from-backup"));
     restore(RestorePoint.NEWEST);
-    StoreRepair.repair(live, root.resolve("repaired"), ProgressListener.NONE);
 
-    List.of(checkpoint, root.resolve("from-backup"), restored, root.resolve("repaired"))
+    List.of(checkpoint, root.resolve("from-backup"), restored)
         .forEach(ArchiveSwitchTest::assertOpensWithoutArchive);
 
     assertThat(files(archive)).isEqualTo(archived);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRepairedStoreKeepsItsArchiveOnANewTimeline(boolean edited) throws Exception {
+    Path repaired = root.resolve("repaired");
+    StoreRepair.repair(live, repaired, ProgressListener.NONE);
+    if (edited) {
+      Engine tool = LevelDbEngine.open(repaired, options().engineOptions()).engine();
+      try (MessageStore editing = LevelDbMessageStore.open(tool, OPTIONS)) {
+        send(editing, 1);
+      }
+    }
+
+    assertThatThrownBy(() -> LevelDbMessageStore.open(repaired, OPTIONS).close())
+        .hasMessageContainingAll("has an archive", "=none");
+
+    clock.advance(Duration.ofSeconds(1));
+    start(repaired);
+    long commit = send(1);
+    archived();
+    assertThat(status().gaps()).isZero();
+    assertThat(report().faults()).isEmpty();
+    assertThat(report().timelines()).hasSize(2);
+    assertThat(assertReplays(RestorePoint.NEWEST)).isEqualTo(commit);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theArchiveCanBeSwitchedOffBeforeOrAfterARepair(boolean before) {
+    Path repaired = root.resolve("repaired");
+    if (before) {
+      LevelDbMessageStore.open(live, OPTIONS.withoutArchive()).close();
+    }
+    StoreRepair.repair(live, repaired, ProgressListener.NONE);
+    if (!before) {
+      LevelDbMessageStore.open(repaired, OPTIONS.withoutArchive()).close();
+    }
+
+    assertOpensWithoutArchive(repaired);
   }
 }

@@ -1,5 +1,7 @@
 package io.levee.leveldb.key;
 
+import java.security.SecureRandom;
+import java.util.Random;
 import java.util.stream.LongStream;
 
 /**
@@ -124,6 +126,16 @@ public record TimelineRecord(Run run, Commit commit, Progress progress) {
     public static int hash(String path) {
       return path.hashCode() | Integer.MIN_VALUE;
     }
+  }
+
+  /** The record of a store that expects an archive, and begins a timeline after that commit. */
+  public static TimelineRecord newTimeline(long commitNumber, long nowMillis) {
+    Random random = new SecureRandom();
+    int link = random.nextInt();
+    return new TimelineRecord(
+        new Run(random.nextInt(), commitNumber + 1, link, random.nextInt()),
+        new Commit(commitNumber, nowMillis, link, link),
+        new Progress(commitNumber, nowMillis, 0, false));
   }
 
   /** The stored form under {@code key}. */

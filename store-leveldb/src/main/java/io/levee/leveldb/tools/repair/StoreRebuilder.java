@@ -8,6 +8,7 @@ import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.TimelineRecord;
 import io.levee.leveldb.recovery.Recovery;
 import io.levee.leveldb.tools.repair.context.BranchSurvey;
 import io.levee.leveldb.tools.repair.context.HeadRebuilder;
@@ -90,8 +91,21 @@ public final class StoreRebuilder {
 
     target.put(Keys.store(HeadRecord.NAME), head.toRecord()::toBytes);
     target.put(Keys.store(FormatRecord.NAME), format::toBytes);
+    keepArchive(source, head, target);
     target.sync();
     return report.build(damage.get(), earlierLists);
+  }
+
+  /** The repaired state is no commit of the old timeline, but the store still has an archive. */
+  private void keepArchive(SourceRecords source, HeadRebuilder head, TargetWriter target) {
+    byte[] key = Keys.store(TimelineRecord.NAME);
+    if (source
+        .find(key, TimelineRecord::fromBytes)
+        .filter(stamp -> stamp.commit().number() >= head.oldCommitNumber())
+        .isPresent()) {
+      target.put(
+          key, TimelineRecord.newTimeline(head.toRecord().commitNumber(), nowMillis)::toBytes);
+    }
   }
 
   private FormatRecord format(SourceRecords source) {

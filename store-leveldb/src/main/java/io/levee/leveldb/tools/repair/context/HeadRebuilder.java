@@ -35,6 +35,11 @@ public final class HeadRebuilder {
     nextSubscription = old.nextSubscriptionId();
   }
 
+  /** The source's last commit, as far as its head tells. */
+  public long oldCommitNumber() {
+    return old.commitNumber();
+  }
+
   public void sawDestination(int id) {
     outdated |= id >= old.nextDestinationId();
     nextDestination = Math.max(nextDestination, id + 1);
