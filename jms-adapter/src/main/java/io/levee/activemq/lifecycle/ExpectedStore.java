@@ -57,7 +57,10 @@ public final class ExpectedStore {
         : !name.matches("levee\\..*|\\..*|lost|lost\\+found|LOCK|LOG.*|OPTIONS-.*");
   }
 
-  /** Throws if the store is missing and must not be created. Writes nothing. */
+  /**
+   * Throws if the store is missing and must not be created, or is not the recorded one. Writes
+   * nothing.
+   */
   public void require() throws IOException {
     Optional<String> reason = whyExpected();
     if (reason.isPresent()) {
@@ -92,6 +95,10 @@ public final class ExpectedStore {
   private Optional<String> whyExpected() throws IOException {
     if (!isMissing()) {
       records.requireNotBeneathMount();
+      String owner = OtherBroker.lastIn(settings.storeDirectory().getParent());
+      if (!owner.isEmpty() && !owner.equals(settings.brokerName())) {
+        records.requireNoOtherStore(owner);
+      }
       return Optional.empty();
     }
     if (settings.createIfMissing().orElse(wipes)) {

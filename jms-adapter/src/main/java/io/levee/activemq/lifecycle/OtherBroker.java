@@ -54,7 +54,7 @@ public enum OtherBroker {
     return lastIn(directory).isEmpty();
   }
 
-  private static String lastIn(Path directory) throws IOException {
+  static String lastIn(Path directory) throws IOException {
     Path file = directory.resolve(BrokerLayout.NAME_FILE);
     if (!Files.exists(file)) {
       return "";

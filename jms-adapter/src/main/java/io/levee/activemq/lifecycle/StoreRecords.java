@@ -111,6 +111,21 @@ final class StoreRecords {
         .findFirst();
   }
 
+  /**
+   * Refuses the store of the broker {@code owner} while this broker's own still exists. A standby
+   * or a renamed broker has no other store, and so may take it over.
+   */
+  void requireNoOtherStore(String owner) throws IOException {
+    for (Entry entry : entries()) {
+      if (!entry.store().equals(store) && !entry.isDisposed()) {
+        throw new IOException(
+            ("The store in %s belongs to broker '%s', and %s. Nothing was changed. Correct the"
+                    + " directory. To leave the former store deliberately, delete %s.")
+                .formatted(store, owner, describe(entry), entry.place().file()));
+      }
+    }
+  }
+
   private String describe(Entry entry) {
     return "%s records that this broker had one %s, on the mount %s"
         .formatted(

@@ -272,4 +272,30 @@ final class MissingStoreTest extends FaultCase {
           protected void doStop(ServiceStopper stopper) {}
         });
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anotherBrokersStoreIsRefusedWhileThisOneStillHasItsOwn(boolean deliberate) throws Exception {
+    Path own = adapterDirectory();
+    Path others = directory.resolve("others");
+    storeOneMessage();
+    moveTo(others);
+    broker = newBroker("other");
+    start();
+    send("not yours");
+    stop();
+
+    Path record = directory.resolve("data/fault/levee-store");
+    assertThat(refusal())
+        .hasMessageContainingAll(
+            "belongs to broker 'other'", "had one in " + own, "delete " + record);
+    assertThat(others.resolve("broker")).hasContent("other");
+
+    if (deliberate) {
+      Files.delete(record);
+    } else {
+      moveTo(own);
+    }
+    assertThat(messagesWith("")).containsExactly(deliberate ? "not yours" : "kept");
+  }
 }
