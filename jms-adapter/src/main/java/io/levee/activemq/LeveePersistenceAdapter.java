@@ -24,6 +24,7 @@ import io.levee.activemq.lifecycle.StoreOpening;
 import io.levee.activemq.limit.TemporaryLists;
 import io.levee.activemq.limit.UsageWatch;
 import io.levee.activemq.migration.FormerLimits;
+import io.levee.activemq.migration.StoreCopy;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.ScheduledPayload;
 import io.levee.leveldb.archive.ArchiveOptions;
@@ -213,6 +214,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       startNode();
     } else {
       prepareDirectory();
+    }
+    if (copyFrom().isEmpty() && startSettings().retireCopyFrom().orElse(true)) {
+      StoreCopy.blockUnusedKahaDb(storeDirectory());
     }
     if (brokerService != null && usage != null) { // only a starting broker sets both
       usageWatch =

@@ -51,6 +51,9 @@ final class JournalBlocker {
   static final String SET_ASIDE = ".retired";
   static final String NOTICE = "RETIRED-messages-moved-to-Levee-see-README-inside";
 
+  /** In the notice of a directory that had no store when it was blocked. */
+  private static final String UNUSED = "never-used";
+
   private static final String UNFINISHED = "RETIRED-unfinished";
   private static final byte[] FILE_CONTENT = ("See " + NOTICE + "\n").getBytes(UTF_8);
 
@@ -73,7 +76,7 @@ final class JournalBlocker {
     Path notice = Files.createDirectories(root.resolve(NOTICE));
     String readme =
         """
-        This broker's messages were moved to the Levee store in %s.
+        This broker's messages are in the Levee store in %s.
         KahaDB refuses to start here, because it would deliver old messages again, or none at all.
 
         Most likely conf/activemq.xml was replaced, for example by an upgrade of ActiveMQ.
@@ -123,6 +126,39 @@ final class JournalBlocker {
     }
   }
 
+  /**
+   * Blocks the unused {@code data/kahadb} of an installation, in which the {@code activemq.xml} of
+   * an upgrade would start an empty broker. An embedded broker has no such configuration.
+   */
+  static void blockUnused(Path storeDirectory) {
+    String data = System.getProperty("activemq.data", "");
+    if (data.isEmpty() || System.getProperty("activemq.conf") == null) {
+      return;
+    }
+    Path path = Path.of(data, "kahadb").toAbsolutePath();
+    try {
+      if (!isBlocked(path) && !holdsStore(path, storeDirectory)) {
+        DurableFiles.sync(
+            Files.writeString(Files.createDirectories(path.resolve(NOTICE)).resolve(UNUSED), ""));
+        block(new FormerDirectory(path), storeDirectory);
+      }
+    } catch (IOException e) { // where a marker cannot be written, KahaDB cannot write either
+      LOG.warn("Cannot block the default KahaDB directory: {}", e.toString());
+    }
+  }
+
+  /** Whether {@code directory} is blocked because a store's messages are elsewhere. */
+  static boolean isRetired(Path directory) throws IOException {
+    return isBlocked(directory)
+        && (Files.notExists(directory.resolve(NOTICE).resolve(UNUSED))
+            || new FormerDirectory(directory).isUsed());
+  }
+
+  private static boolean holdsStore(Path path, Path storeDirectory) throws IOException {
+    return new FormerDirectory(path).isUsed()
+        || storeDirectory.normalize().startsWith(path.normalize());
+  }
+
   private static void blockScheduler(BrokerService broker, Path storeDirectory) throws IOException {
     Optional<FormerDirectory> jobs = UnreadJournals.scheduler(broker);
     if (jobs.isPresent()
@@ -136,16 +172,15 @@ final class JournalBlocker {
   }
 
   private static void blockDefault(Path path, Path storeDirectory) throws IOException {
-    FormerDirectory directory = new FormerDirectory(path);
     if (isBlocked(path)) {
       return;
     }
-    if (directory.isUsed() || storeDirectory.normalize().startsWith(path.normalize())) {
+    if (holdsStore(path, storeDirectory)) {
       LOG.warn(
           "{} holds another store and is not retired. ActiveMQ's default configuration would start on it.",
           path);
     } else {
-      block(directory, storeDirectory);
+      block(new FormerDirectory(path), storeDirectory);
     }
   }
 

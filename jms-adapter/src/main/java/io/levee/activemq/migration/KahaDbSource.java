@@ -128,8 +128,8 @@ final class KahaDbSource implements FormerSource {
   }
 
   @Override
-  public boolean isRetired() {
-    return JournalBlocker.isBlocked(root);
+  public boolean isRetired() throws IOException {
+    return JournalBlocker.isRetired(root);
   }
 
   @Override

@@ -179,6 +179,11 @@ public final class StoreCopy implements AutoCloseable {
     }
   }
 
+  /** For a broker without {@code copyFrom}: keeps ActiveMQ's own configuration from starting. */
+  public static void blockUnusedKahaDb(Path storeDirectory) {
+    JournalBlocker.blockUnused(storeDirectory);
+  }
+
   static boolean isKahaDb(PersistenceAdapter former) {
     return isA(former, KAHADB);
   }
@@ -237,6 +242,7 @@ public final class StoreCopy implements AutoCloseable {
       skipMissing(begun, copied, mustRetire);
       if (wanted) {
         unused.retireSource(broker);
+        due = () -> JournalBlocker.blockUnused(storeDirectory);
       }
       unused.end();
       return;
