@@ -129,7 +129,7 @@ public final class ExportCommand extends Subcommand {
   @Option(
       names = "--allow-incomplete",
       description =
-          "With --kahadb: go on although log topics, an application's data, damaged messages or other destinations are left out.")
+          "With --kahadb: go on although log topics, an application's data, damaged messages or other destinations are left out, or KahaDB may lose or repeat a subscription's messages.")
   private boolean allowIncomplete;
 
   @Option(
@@ -339,8 +339,13 @@ public final class ExportCommand extends Subcommand {
         }
       } else {
         try (Closeable syncs = WriteBack.of(inspection, staged.partial())) {
-          new KahaDbExport(source, prioritizedTopics, allowIncomplete, totals, progress)
-              .run(staged.partial());
+          List<String> risks =
+              new KahaDbExport(source, prioritizedTopics, allowIncomplete, totals, progress)
+                  .run(staged.partial());
+          if (retirement.isPresent() && !allowIncomplete && !risks.isEmpty()) {
+            throw new IOException(
+                String.join(" ", risks) + " Or add --allow-incomplete to roll back all the same.");
+          }
         }
       }
       progress.progress("Syncing", 0, 0);

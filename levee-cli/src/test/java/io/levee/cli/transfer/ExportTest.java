@@ -195,7 +195,7 @@ final class ExportTest {
             "{'destination':'topic://prices','sequence':2,'priority':9,'acknowledgedBy':[1,3],'body':'b'}");
     succeed("import", file, topics);
 
-    assertThat(succeed("export", topics, "--kahadb", root.resolve("kahadb")).err())
+    assertThat(succeed("export", topics, "--kahadb", root.resolve("kahadb"), "--trial").err())
         .filteredOn(line -> line.contains("out of order"))
         .singleElement()
         .asString()

@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** When {@code export --kahadb} retires its source, and what it refuses to leave out. */
 final class RollbackTest {
@@ -155,5 +157,36 @@ final class RollbackTest {
     assertThat(fail("export", data, "--kahadb", kahaDb))
         .contains("stored in queue://a (1 message)", "--allow-incomplete");
     assertThat(marker).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "'noLocalUnknown':true | [] | deletes its backlog",
+        "'noLocal':false | [1] | out of order"
+      })
+  void aSubscriptionThatKahaDbMayHarmStopsTheRollback(String more, String acknowledged, String risk)
+      throws IOException {
+    String subscription =
+        "{'type':'subscription','destination':'topic://t','clientId':'c','name':'%s','number':%d,'firstPending':1,%s}";
+    importLines(
+        root,
+        data,
+        subscription.formatted("first", 1, more),
+        subscription.formatted("second", 2, "'noLocal':false"),
+        "{'destination':'topic://t','sequence':1,'body':'a'}",
+        "{'destination':'topic://t','sequence':2,'acknowledgedBy':%s,'body':'b'}"
+            .formatted(acknowledged));
+
+    assertThat(fail("export", data, "--kahadb", kahaDb))
+        .contains("c:first", risk, "--allow-incomplete");
+    assertThat(root).isDirectoryNotContaining("glob:**/kahadb*");
+    assertThat(marker).doesNotExist();
+
+    assertThat(succeed("export", data, "--kahadb", kahaDb, "--allow-incomplete").err())
+        .anyMatch(line -> line.contains(risk));
+    assertThat(marker).exists();
   }
 }

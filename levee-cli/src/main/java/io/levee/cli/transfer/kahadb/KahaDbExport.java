@@ -57,6 +57,8 @@ public final class KahaDbExport {
   /** What would be left out without permission. */
   private final List<String> refused = new ArrayList<>();
 
+  private final List<String> risks = new ArrayList<>();
+
   /**
    * {@code prioritizedTopics} are names or wildcards; queues record their priorities themselves.
    */
@@ -80,8 +82,11 @@ public final class KahaDbExport {
     this.expected = source.destinations().stream().mapToLong(DestinationInfo::messageCount).sum();
   }
 
-  /** Writes into the empty {@code directory}. The caller syncs it. */
-  public void run(Path directory) throws Exception {
+  /**
+   * Writes into the empty {@code directory}. The caller syncs it. Returns the warnings about
+   * subscriptions whose messages KahaDB may lose or repeat.
+   */
+  public List<String> run(Path directory) throws Exception {
     survey();
     requireComplete();
     try (KahaDbWriter kahaDb = new KahaDbWriter(directory)) {
@@ -101,6 +106,8 @@ public final class KahaDbExport {
       throw KahaDbWriter.explain(e, directory);
     }
     Files.writeString(directory.resolve(BrokerLayout.EXPORTED_FROM_FILE), source.storeId() + "\n");
+    risks.forEach(totals::warn);
+    return risks;
   }
 
   /** Finds what KahaDB cannot hold, as far as that needs no scan of the messages. */
@@ -177,7 +184,10 @@ public final class KahaDbExport {
         name.isTopic()
             ? Optional.of(
                 new SubscriptionCopy(
-                    SubscriptionScan.of(source.store(), info), (TopicMessageStore) to, totals))
+                    SubscriptionScan.of(source.store(), info),
+                    (TopicMessageStore) to,
+                    totals,
+                    risks::add))
             : Optional.empty();
     boolean prioritizedTopic = prioritizedTopics.stream().anyMatch(filter -> filter.matches(name));
     long foreign = 0;

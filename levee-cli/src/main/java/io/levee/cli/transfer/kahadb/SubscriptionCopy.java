@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
@@ -32,17 +33,25 @@ final class SubscriptionCopy {
   private final Map<SubscriptionInfo, Long> gaps = new LinkedHashMap<>();
   private final TopicMessageStore to;
   private final Totals totals;
+  private final Consumer<String> risks;
   private long unsubscribed;
 
-  SubscriptionCopy(List<SubscriptionScan> subscriptions, TopicMessageStore to, Totals totals)
+  /** {@code risks} hears of each subscription whose messages KahaDB may lose or repeat. */
+  SubscriptionCopy(
+      List<SubscriptionScan> subscriptions,
+      TopicMessageStore to,
+      Totals totals,
+      Consumer<String> risks)
       throws IOException {
+    this.risks = risks;
     this.to = to;
     this.totals = totals;
     Set<String> keys = new HashSet<>();
     for (SubscriptionScan scan : subscriptions) {
       Optional<SubscriptionInfo> info = scan.toJms();
+      Consumer<String> report = scan.info().pendingCount() > 0 ? risks : totals::warn;
       if (info.isEmpty()) {
-        totals.warn(
+        report.accept(
             "KahaDB cannot hold subscription %s of %s, which a broker did not create: left out %s."
                 .formatted(
                     scan.info().name().toUtf8(),
@@ -51,7 +60,7 @@ final class SubscriptionCopy {
       } else if (keys.add(JmsSubscriptions.readable(scan.info().name()))) {
         all.put(scan, info.get());
         if (scan.isNoLocalUnknown()) {
-          totals.warn(
+          report.accept(
               ("Subscription %s of %s has had no consumer since the migration from JDBC, and is written without noLocal."
                       + " If its consumer uses noLocal, a broker on KahaDB deletes its backlog: connect that consumer to Levee once, and export again.")
                   .formatted(JmsSubscriptions.readable(scan.info().name()), scan.info().topic()));
@@ -110,7 +119,7 @@ final class SubscriptionCopy {
       start(scan);
     }
     gaps.forEach((subscription, count) ->
-        totals.warn(
+        risks.accept(
             ("Subscription %s:%s of %s has acknowledged %s out of order, which KahaDB can deliver again after a restart."
                     + " To rule that out, let it consume its backlog on Levee, and export again.")
                 .formatted(

@@ -174,7 +174,10 @@ final class BrokerRoundTripTest {
   void kahaDbToLeveeToKahaDbAndToLeveeAgain() throws Exception {
     Path back = root.resolve("back");
     List<String> before = Transfers.files(levee.resolve("store"));
-    Result result = succeed("export", levee, "--kahadb", back, "--prioritized-topic", URGENT);
+    // The subscription "gaps" has acknowledged out of order.
+    Result result =
+        succeed(
+            "export", levee, "--kahadb", back, "--allow-incomplete", "--prioritized-topic", URGENT);
 
     assertThat(Transfers.files(levee.resolve("store"))).isEqualTo(before);
     Files.delete(levee.resolve(BrokerLayout.ROLLED_BACK_FILE)); // other tests share the store
