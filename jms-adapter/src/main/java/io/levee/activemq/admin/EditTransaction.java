@@ -56,7 +56,9 @@ final class EditTransaction implements AutoCloseable {
     /** The plug-ins. A virtual destination would give other queues the message again. */
     RETRY,
     /** All that a producer's message passes. */
-    FORWARDED
+    FORWARDED,
+    /** The same, but the original stays. */
+    COPY
   }
 
   /**
@@ -94,7 +96,7 @@ final class EditTransaction implements AutoCloseable {
   static void requireRoom(Broker broker) throws IOException {
     if (broker.getBrokerService().getSystemUsage().getStoreUsage().isFull()) {
       throw new IOException(
-          "The broker's store is full, so it cannot move messages. Delete some, or free disk space.");
+          "The broker's store is full, so it cannot move or copy messages. Delete some, or free disk space.");
     }
   }
 
@@ -114,16 +116,21 @@ final class EditTransaction implements AutoCloseable {
         collected -> collected.settle(topic, source.subscription().orElseThrow(), sequence));
   }
 
-  /** Sends a copy, or returns why it would not reach its reader. */
+  /**
+   * Sends the copy that replaces {@code original}, or returns why it would not reach its reader. A
+   * quota does not apply to it.
+   */
   Optional<String> resend(Message original, ActiveMQDestination name) throws Exception {
     Optional<String> obstacle =
         route == Route.RETRY ? copies.whyNotRetry(original) : copies.whyNotMove(original, name);
-    if (obstacle.isPresent()) {
-      return obstacle;
-    }
+    return obstacle.isPresent() ? obstacle : sendCopy(original, name);
+  }
+
+  /** Sends a copy, or returns why the broker has not taken it. */
+  Optional<String> sendCopy(Message original, ActiveMQDestination name) throws Exception {
     Target target = target(name);
     Message copy = original.copy();
-    if (target.forwards()) { // to any queue, which may hold the id
+    if (route == Route.COPY || target.forwards()) { // to any queue, which may hold the id
       copies.copy(copy, source, name);
     } else {
       copies.move(copy, source, name);
@@ -170,7 +177,7 @@ final class EditTransaction implements AutoCloseable {
     Broker broker = context.getBroker();
     Destination outermost = broker.addDestination(context, name, false);
     Destination region = BrokerEditor.unwrap(outermost);
-    if (route == Route.FORWARDED) {
+    if (route == Route.FORWARDED || route == Route.COPY) {
       return new Target(region, producer, FanOutFilter.forwards(outermost));
     }
     producer.setMutable(false); // so the broker does not look the destination up

@@ -6,7 +6,6 @@ import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.limit.BudgetedQueue;
 import io.levee.activemq.lookahead.Lookahead;
 import io.levee.activemq.schema.MessageCopies;
-import io.levee.activemq.schema.Origin;
 import io.levee.leveldb.edit.Subject;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -31,7 +30,6 @@ import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
-import org.apache.activemq.util.BrokerSupport;
 
 /**
  * A queue whose JMX operations reach each of its messages once. ActiveMQ's own loops end where the
@@ -98,19 +96,7 @@ final class EditableQueue extends BudgetedQueue {
   public int copyMatchingMessages(
       ConnectionContext context, MessageReferenceFilter filter, ActiveMQDestination to, int max)
       throws Exception {
-    return destination.equals(to)
-        ? 0
-        : new QueueWalk(this, context, filter, max).read(message -> copy(context, message, to));
-  }
-
-  private void copy(ConnectionContext context, Message original, ActiveMQDestination to)
-      throws Exception {
-    Message copy = original.copy();
-    new MessageCopies(stored.gate()).copy(copy, Origin.of(destination), to);
-    // The resend records these two as the original ones.
-    copy.setDestination(copy.getOriginalDestination());
-    copy.setTransactionId(copy.getOriginalTransactionId());
-    BrokerSupport.resendNoCopy(context, copy, to);
+    return destination.equals(to) ? 0 : new QueueWalk(this, context, filter, max).copy(to);
   }
 
   @Override

@@ -17,9 +17,9 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 
 /**
- * Moves or removes messages of a running queue in one commit, for the {@code levee} command and for
- * JMX. It sends the copies first and claims the originals last, because giving one back can change
- * its place in the queue.
+ * Moves, copies or removes messages of a running queue in one commit, for the {@code levee} command
+ * and for JMX. It sends the copies first and claims the originals last, because giving one back can
+ * change its place in the queue.
  */
 final class QueueBatch {
 
@@ -30,6 +30,7 @@ final class QueueBatch {
   enum Outcome {
     UNTRIED,
     DONE,
+    COPIED,
     EXPIRED,
     /** The copy would not have arrived, for the {@link Item#reason}. */
     DROPPED,
@@ -75,8 +76,8 @@ final class QueueBatch {
   }
 
   /**
-   * Sets the outcome of each item. Their ids must differ. A move through JMX ends at a refusal, and
-   * the later items are not tried.
+   * Sets the outcome of each item. Their ids must differ. A move or copy through JMX ends at a
+   * refusal, and the later items are not tried.
    *
    * @param part the part of the queue's cursor in which they were found, if any
    * @param evenDispatched whether to remove messages that consumers have. They may still process
@@ -93,7 +94,10 @@ final class QueueBatch {
           List<Item> tried = rest;
           List<Item> sent = ReportedSize.withoutGrowth(() -> resend(tried, transaction));
           client.requireWaiting();
-          rest = transaction.isSpoiled() ? sent : claim(sent, claims, part, evenDispatched);
+          rest =
+              transaction.isSpoiled() || route == Route.COPY
+                  ? sent
+                  : claim(sent, claims, part, evenDispatched);
           // Otherwise it has a copy too many, and the next transaction is without that.
           if (!transaction.isSpoiled() && sent.stream().noneMatch(QueueBatch::hasStrayCopy)) {
             commit(rest, transaction, claims);
@@ -119,10 +123,7 @@ final class QueueBatch {
           item.outcome = Outcome.EXPIRED;
           continue;
         }
-        item.reason =
-            item.target.isEmpty()
-                ? null
-                : transaction.resend(item.message, item.target.get()).orElse(null);
+        item.reason = item.target.isEmpty() ? null : send(item, transaction).orElse(null);
         if (item.reason == null) {
           sent.add(item);
         } else {
@@ -132,12 +133,19 @@ final class QueueBatch {
         requireRoom(List.of(item));
         item.outcome = Outcome.REFUSED;
         item.refusal = e;
-        if (route == Route.FORWARDED) {
+        if (route == Route.FORWARDED || route == Route.COPY) {
           break;
         }
       }
     }
     return sent;
+  }
+
+  private Optional<String> send(Item item, EditTransaction transaction) throws Exception {
+    ActiveMQDestination target = item.target.orElseThrow();
+    return route == Route.COPY
+        ? transaction.sendCopy(item.message, target)
+        : transaction.resend(item.message, target);
   }
 
   void requireRoom(Collection<Item> items) throws IOException {
@@ -168,6 +176,11 @@ final class QueueBatch {
   private void commit(List<Item> items, EditTransaction transaction, QueueClaims claims)
       throws IOException {
     if (items.isEmpty()) {
+      return;
+    }
+    if (route == Route.COPY) {
+      transaction.commit(client);
+      items.forEach(item -> item.outcome = Outcome.COPIED);
       return;
     }
     for (Item item : items) {

@@ -33,11 +33,6 @@ import org.slf4j.Logger;
  */
 final class QueueWalk {
 
-  /** What is done with a message that stays in the queue. */
-  interface Reader {
-    void read(Message message) throws Exception;
-  }
-
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   private final EditableQueue queue;
@@ -53,7 +48,7 @@ final class QueueWalk {
   /** The copies of a batch count against the broker's memory until its commit. */
   private long batchBytes;
 
-  private Reader reader;
+  private Route route;
   private QueueBatch batches;
   private Function<Message, ActiveMQDestination> target;
   private long endOfSends;
@@ -65,8 +60,6 @@ final class QueueWalk {
   /** A retry has many targets, so it goes on after a refusal, and throws the first at its end. */
   private Exception refusal;
 
-  private boolean endsAtRefusal;
-
   /** There is no limit unless {@code max} is positive. */
   QueueWalk(
       EditableQueue queue, ConnectionContext context, MessageReferenceFilter filter, int max) {
@@ -77,24 +70,21 @@ final class QueueWalk {
     this.max = max > 0 ? max : Integer.MAX_VALUE;
   }
 
-  /** Shows each match to {@code each}, and returns their number. */
-  int read(Reader each) throws Exception {
-    reader = each;
-    return walk();
+  /** Copies each match, also if a consumer has it, and returns their number. */
+  int copy(ActiveMQDestination to) throws Exception {
+    target = _ -> to;
+    return walk(Route.COPY);
   }
 
   /** Removes each match, as a purge does also if a consumer has it, and returns their number. */
   int remove() throws Exception {
-    batches = new QueueBatch(queue, store, context, Route.DIRECT, () -> {});
-    return walk();
+    return walk(Route.DIRECT);
   }
 
   /** Moves each match that no consumer has, and returns their number. */
-  int move(Route route, Function<Message, ActiveMQDestination> to) throws Exception {
-    batches = new QueueBatch(queue, store, context, route, () -> {});
+  int move(Route by, Function<Message, ActiveMQDestination> to) throws Exception {
     target = to;
-    endsAtRefusal = route != Route.RETRY;
-    walk();
+    walk(by);
     if (dispatched > 0) {
       LOG.warn(
           "A move has left {} messages in {}, because consumers had them. 'levee move --online"
@@ -115,7 +105,9 @@ final class QueueWalk {
     return done;
   }
 
-  private int walk() throws Exception {
+  private int walk(Route by) throws Exception {
+    route = by;
+    batches = new QueueBatch(queue, store, context, by, () -> {});
     long lastStored =
         store
             .read(open -> open.find(store.storeDestination()))
@@ -142,7 +134,8 @@ final class QueueWalk {
         visited.add(each.getMessageId());
         QueueMessageReference reference = (QueueMessageReference) each;
         // An acknowledged message belongs to a transaction, which may be prepared.
-        if (reference.isAcked() || (target != null && reference.getLockOwner() != null)) {
+        boolean moves = target != null && route != Route.COPY;
+        if (reference.isAcked() || (moves && reference.getLockOwner() != null)) {
           dispatched++;
         } else {
           matches.add(each.getMessage());
@@ -240,9 +233,7 @@ final class QueueWalk {
     for (int next = 0; next < matches.size() && done < max && (missed.isEmpty() || !endsAtMiss); ) {
       List<Item> batch = firstBatch(matches.subList(next, matches.size()));
       next += batch.size();
-      if (reader == null) {
-        batches.apply(batch, part, evenDispatched);
-      }
+      batches.apply(batch, part, evenDispatched);
       for (Item item : batch) {
         MessageId id = item.message.getMessageId();
         if (item.outcome == Outcome.DONE) {
@@ -260,13 +251,13 @@ final class QueueWalk {
   }
 
   private void stays(Item item) throws Exception {
-    if (reader != null) {
-      reader.read(item.message);
+    if (item.outcome == Outcome.COPIED
+        || (item.outcome == Outcome.DROPPED && route == Route.COPY)) { // as any unheard send
       done++;
     } else if (item.outcome == Outcome.DROPPED) {
       dropped++;
       whyDropped = item.reason;
-    } else if (item.outcome == Outcome.REFUSED && endsAtRefusal) {
+    } else if (item.outcome == Outcome.REFUSED && route != Route.RETRY) {
       throw item.refusal;
     } else if (refusal == null) {
       refusal = item.refusal;

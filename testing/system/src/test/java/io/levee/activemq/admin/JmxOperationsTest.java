@@ -27,6 +27,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.management.ObjectName;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerFilter;
@@ -267,11 +268,40 @@ final class JmxOperationsTest extends FaultCase {
         .containsExactly(0, COUNT);
   }
 
+  /** A producer for each copy would push the real ones out of the store's duplicate check. */
+  @Test
+  void manyCopiesShareACommitAndAProducerAndIncludeDispatchedMessages() throws Exception {
+    QueueViewMBean queue = fill(Backlog.CACHED);
+    DestinationStore source = (DestinationStore) broker.getDestination(QUEUE).getMessageStore();
+    Queue target = (Queue) broker.getDestination(TARGET);
+    inSession(session -> {
+      session.createConsumer(new ActiveMQQueue("orders?consumer.prefetchSize=10"));
+      await().until(() -> queue.getInFlightCount() == 10);
+      long before = source.read(store -> store.status().commitNumber());
+
+      assertThat(queue.copyMatchingMessagesTo("", "target")).isEqualTo(COUNT);
+
+      assertThat(source.read(store -> store.status().commitNumber()) - before).isLessThan(10);
+    });
+    assertThat(
+            Stream.of(target.browse()).map(copy -> copy.getMessageId().getProducerId()).distinct())
+        .hasSizeBetween(1, 3);
+    refused = 2;
+    assertThatThrownBy(() -> queue.copyMatchingMessagesTo("", "some"))
+        .hasMessageContaining("refused");
+
+    assertDelivers(new ActiveMQQueue("some"), n -> n < 2);
+    assertDelivers(TARGET, n -> true);
+    assertDelivers(QUEUE, n -> true);
+    assertNothingIsLeft();
+  }
+
   @Test
   void aDroppedCopyLeavesItsOriginal() throws Exception {
     QueueViewMBean queue = fill(Backlog.MIXED);
     discarded = 5;
 
+    assertThat(queue.copyMatchingMessagesTo("n < 3", "topic://unheard")).isEqualTo(3);
     assertThat(queue.moveMatchingMessagesTo("n < 20", "topic://unheard")).isZero();
     assertThat(queue.moveMatchingMessagesTo("n < 20", "topic://VirtualTopic.unread")).isZero();
     assertThat(queue.moveMatchingMessagesTo("n < 10", "target")).isEqualTo(9);
