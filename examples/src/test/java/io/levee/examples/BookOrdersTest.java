@@ -13,7 +13,9 @@ import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -105,6 +107,39 @@ class BookOrdersTest {
     assertThat(run()).isEmpty();
 
     assertThat(state()).isEmpty();
+  }
+
+  @Test
+  void aStartWithoutItsLogIsRefusedUntilTheLogIsBack() throws Exception {
+    dieAt("after commit");
+    Path log = directory.resolve("transactions");
+    Path elsewhere = Files.move(log, directory.resolve("elsewhere"));
+
+    assertRefused(log);
+    assertThat(log).doesNotExist();
+    Files.createDirectory(log); // a bare mount point
+    assertRefused(log);
+
+    Files.move(elsewhere, log, StandardCopyOption.REPLACE_EXISTING);
+    assertThat(run()).isEmpty();
+    assertThat(state()).containsExactly("booking 1: 3 apples", "invoices: invoice for 3 apples");
+  }
+
+  @Test
+  void aNewLogStartsOnceAnOperatorHasResolvedTheBranches() throws Exception {
+    dieAt("after commit");
+    Files.move(directory.resolve("transactions"), directory.resolve("lost"));
+    try (MessageStore store =
+        LevelDbMessageStore.open(directory.resolve("queues"), StoreOptions.DEFAULT)) {
+      store.dtx().forceCommit(store.dtx().list(0, 1).items().getFirst().id(), _ -> {});
+    }
+
+    assertThat(run("2 pears")).containsExactly("booked: 2 pears");
+  }
+
+  private void assertRefused(Path log) throws IOException {
+    assertThat(String.join("\n", output(BookOrders.class, 1)))
+        .contains("There is no transaction log in " + log, "'queues'", "levee xa");
   }
 
   private void dieAt(String call) throws IOException {

@@ -10,7 +10,7 @@ import javax.transaction.xa.XAResource;
 
 /**
  * The program with a database that kills the process when the transaction manager makes a certain
- * call. The queues are prepared and committed before the database.
+ * call.
  */
 final class HaltedBookOrders {
 
@@ -18,7 +18,10 @@ final class HaltedBookOrders {
 
   private HaltedBookOrders() {}
 
-  /** The directory, the method of the database's {@link XAResource}, and one order. */
+  /**
+   * The directory, the method of the database's {@link XAResource}, and one order. With {@code
+   * after METHOD}, the call takes effect first.
+   */
   public static void main(String[] args) throws Exception {
     Path directory = Path.of(args[0]);
     XADataSource database = haltingAt(args[1], XADataSource.class, BookOrders.database(directory));
@@ -37,6 +40,9 @@ final class HaltedBookOrders {
               }
               try {
                 Object answer = called.invoke(real, args);
+                if (type == XAResource.class && method.equals("after " + called.getName())) {
+                  Runtime.getRuntime().halt(HALTED);
+                }
                 return switch (called.getName()) {
                   case "getXAConnection" ->
                       haltingAt(method, XAConnection.class, (XAConnection) answer);

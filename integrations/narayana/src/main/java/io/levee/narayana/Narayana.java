@@ -209,10 +209,16 @@ public final class Narayana implements AutoCloseable {
      * is logged, shows in {@link Narayana#recoveryStatus}, and is recovered when it returns.
      *
      * @throws IOException if the log directory cannot be created
-     * @throws IllegalStateException if a running instance has this log or node identifier, or the
-     *     application has a Narayana of its own
+     * @throws IllegalStateException if a running instance has this log or node identifier, if the
+     *     application has a Narayana of its own, or if the log is missing while a store has
+     *     branches of this node in doubt
      */
     public Narayana start() throws IOException {
+      stores.forEach((store, name) -> {
+        if (works(store)) {
+          MissingLogCheck.require(log, node, name, store);
+        }
+      });
       createLog();
       Narayana narayana = new Narayana(this, log.toRealPath());
       try {
