@@ -14,6 +14,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.ConsumerGroup;
+import io.levee.store.topic.DeliveryHandler;
 import io.levee.store.topic.GroupOptions;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.Settlement;
@@ -23,8 +24,11 @@ import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicSubscription;
 import io.levee.testkit.ForkedJvm;
+import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -119,6 +123,35 @@ class ConsumerLoggingTest {
     store.remove(JOBS);
 
     awaitLine("SEVERE The consumer of queue://jobs stopped", "UNKNOWN_DESTINATION");
+  }
+
+  @Test
+  void aMessageThatKeepsFailingInADefaultGroupDoesNotFloodTheLog() {
+    ManualClock clock = new ManualClock(Instant.EPOCH);
+    try (MessageStore timed =
+        MemoryStores.open(new MemoryDisk(), StoreOptions.DEFAULT.withClock(clock))) {
+      Topic topic = timed.topics().create("events", TopicOptions.KEEP_ALL);
+      topic.append(TopicMessage.of(Bytes.EMPTY));
+      ConsumerGroup group = topic.createGroup("mailer", GroupOptions.withAckDeadlineMillis(30_000));
+      List<Integer> deliveries = new CopyOnWriteArrayList<>();
+      DeliveryHandler failing =
+          (delivery, tx) -> {
+            deliveries.add(delivery.deliveries());
+            return delivery.deliveries() < 12 ? fail(delivery, tx) : Settlement.ACKNOWLEDGE;
+          };
+
+      TopicConsumer.start(timed, group, 1, failing).drain();
+      assertThat(deliveries).hasSize(10);
+
+      clock.advance(Duration.ofSeconds(1));
+      TopicConsumer.start(timed, group, 1, failing).drain();
+      assertThat(deliveries).hasSize(11);
+
+      clock.advance(Duration.ofSeconds(2));
+      TopicConsumer.start(timed, group, 1, failing).drain();
+      assertThat(deliveries).hasSize(12);
+      assertThat(group.info().inFlight()).isZero();
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
+import io.levee.store.WorkQueueOptions;
 import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.LeaseSource;
 import io.levee.store.worker.WorkerPool;
@@ -20,6 +21,9 @@ final class GroupWorkers extends WorkerPool<Delivery> {
 
   /** A pause of this length ends a series of unreadable messages. */
   private static final long SERIES_GAP_MILLIS = 100;
+
+  /** After this many, a group without a backoff or a limit backs off like a work queue. */
+  private static final int IMMEDIATE_DELIVERIES = 10;
 
   private static final Deliveries NONE = new Deliveries(List.of(), 0);
 
@@ -107,9 +111,7 @@ final class GroupWorkers extends WorkerPool<Delivery> {
   @Override
   protected void settle(Delivery delivery, Settlement settlement) {
     Settlement effective =
-        settlement.kind() == Settlement.Kind.RETRY && isOverLimit(delivery)
-            ? Settlement.retryAfterMillis(group.info().options().ackDeadlineMillis())
-            : settlement;
+        settlement.kind() == Settlement.Kind.RETRY ? slowedDown(delivery, settlement) : settlement;
     try {
       retrying(() -> effective.settle(group, delivery));
     } catch (StoreException e) {
@@ -123,10 +125,18 @@ final class GroupWorkers extends WorkerPool<Delivery> {
     }
   }
 
-  /** Whether the group should have given up on the message, but could not. */
-  private boolean isOverLimit(Delivery delivery) {
-    int limit = group.info().options().maxDeliveries();
-    return limit > 0 && delivery.deliveries() > limit;
+  /** Keeps a message that always fails from occupying a core and filling the log. */
+  private Settlement slowedDown(Delivery delivery, Settlement retry) {
+    GroupOptions options = group.info().options();
+    if (options.maxDeliveries() > 0) {
+      return delivery.deliveries() > options.maxDeliveries() // the group could not give up on it
+          ? Settlement.retryAfterMillis(options.ackDeadlineMillis())
+          : retry;
+    }
+    int attempt = delivery.deliveries() - IMMEDIATE_DELIVERIES + 1;
+    return attempt > 0 && options.backoffMillis().isEmpty() && retry.delayMillis().isEmpty()
+        ? Settlement.retryAfterMillis(WorkQueueOptions.DEFAULT.backoffMillis(attempt))
+        : retry;
   }
 
   @Override

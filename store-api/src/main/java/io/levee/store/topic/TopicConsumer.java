@@ -13,6 +13,9 @@ import java.time.Duration;
  * <p>The consumer extends a message's deadline while its handler runs, and interrupts the handler
  * after {@link ConsumerOptions#maxRunMillis}. A message never occupies two of its workers.
  *
+ * <p>If the group has neither a backoff nor a delivery limit, a failing message gets ten deliveries
+ * at once, and then the backoff of {@link io.levee.store.WorkQueueOptions#DEFAULT}.
+ *
  * <p>A temporary refusal by the store, such as a full disk or a key that a prepared branch holds,
  * is retried. It does not count as another delivery unless the consumer ends meanwhile.
  * Thread-safe.
@@ -59,10 +62,9 @@ public final class TopicConsumer implements AutoCloseable {
 
   /**
    * Handles messages until none is available and no handler is running, and then closes the
-   * consumer. It does not return while others keep appending, or while a message keeps failing
-   * without a backoff or a delivery limit; {@link #close()} ends it sooner. A temporary refusal by
-   * the store {@linkplain DeliveryHandler#ended ends} the consumer instead of being retried, and
-   * the group keeps the messages.
+   * consumer. It does not return while others keep appending; {@link #close()} ends it sooner. A
+   * temporary refusal by the store {@linkplain DeliveryHandler#ended ends} the consumer instead of
+   * being retried, and the group keeps the messages.
    *
    * <p>It can return with messages unprocessed. After a crash, the dead process's deliveries count
    * as in flight until their {@linkplain GroupOptions#ackDeadlineMillis deadline}. Until then they
