@@ -12,11 +12,13 @@ import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenReport;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
+import io.levee.leveldb.engine.StoreRecords;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.recovery.Recovery;
 import io.levee.store.StoreException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -35,18 +37,45 @@ final class StoreOpener {
   private StoreOpener() {}
 
   static StoreComponents open(Path directory, StoreOptions options) {
-    if (options.createIfMissing().orElse(true)) {
+    if (options.createIfMissing().isEmpty()) {
+      return openUnlessUnmounted(directory, options);
+    }
+    if (options.createIfMissing().get()) {
       return open(directory, options, LevelDbEngine::open);
     }
-    String[] files = directory.toFile().list();
-    if (files == null ? Files.notExists(directory) : files.length == 0) {
-      throw new StoreException(
-          StoreException.Code.DIRECTORY_UNUSABLE,
-          ("There is no store in %s, and createIfMissing is false. Check the path, and that its disk"
-                  + " is mounted. To begin with an empty store, set createIfMissing=true.")
-              .formatted(directory));
+    if (isVacant(directory)) {
+      throw noStore(directory, "and createIfMissing is false");
     }
     return openExisting(directory, options);
+  }
+
+  private static StoreComponents openUnlessUnmounted(Path directory, StoreOptions options) {
+    StoreRecords records = StoreRecords.ofProgram(directory);
+    try {
+      Optional<String> lostMount = records.lostMount();
+      if (lostMount.isPresent() && isVacant(directory)) {
+        throw noStore(directory, "but " + lostMount.get());
+      }
+      records.requireNotBeneathMount();
+    } catch (IOException e) {
+      throw new StoreException(StoreException.Code.DIRECTORY_UNUSABLE, e.getMessage(), e);
+    }
+    StoreComponents opened = open(directory, options, LevelDbEngine::open);
+    records.write();
+    return opened;
+  }
+
+  private static boolean isVacant(Path directory) {
+    String[] files = directory.toFile().list();
+    return files == null ? Files.notExists(directory) : files.length == 0;
+  }
+
+  private static StoreException noStore(Path directory, String reason) {
+    return new StoreException(
+        StoreException.Code.DIRECTORY_UNUSABLE,
+        ("There is no store in %s, %s. Check the path, and that its disk is mounted. To begin with"
+                + " an empty store, set createIfMissing=true.")
+            .formatted(directory, reason));
   }
 
   static StoreComponents open(Engine engine, StoreOptions options) {

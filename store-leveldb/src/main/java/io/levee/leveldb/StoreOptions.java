@@ -384,8 +384,8 @@ public final class StoreOptions {
 
   /**
    * With false, {@link LevelDbMessageStore#open(Path, StoreOptions)} refuses a directory without a
-   * store, such as a bare mount point, and a node does not found an empty cluster. By default they
-   * do.
+   * store, such as a bare mount point, and a node does not found an empty cluster. With true, it
+   * creates a store even if the directory's disk is known to be unmounted.
    */
   public StoreOptions withCreateIfMissing(boolean create) {
     return with(CREATE_IF_MISSING, Optional.of(create));

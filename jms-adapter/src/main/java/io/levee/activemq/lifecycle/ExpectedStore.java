@@ -5,7 +5,9 @@ import io.levee.activemq.migration.StoreCopy;
 import io.levee.activemq.schema.MigrationNotes;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.archive.files.ArchivedBrokers;
+import io.levee.leveldb.engine.StoreRecords;
 import io.levee.leveldb.engine.directory.Epoch;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.util.IOHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +38,25 @@ public final class ExpectedStore {
   public ExpectedStore(StartSettings settings, BrokerService broker, boolean wipes) {
     this.settings = settings;
     this.broker = broker;
-    this.records = new StoreRecords(broker, settings.storeDirectory());
+    this.records = recordsOf(broker, settings.storeDirectory());
     this.wipes = wipes;
+  }
+
+  private static StoreRecords recordsOf(BrokerService broker, Path store) {
+    if (broker == null) {
+      return StoreRecords.none(store);
+    }
+    Path data = absolute(broker.getDataDirectoryFile());
+    // All embedded brokers share the default directory.
+    boolean own =
+        !data.equals(absolute(new File(IOHelper.getDefaultDataDirectory())))
+            && !data.startsWith(store.normalize().getParent());
+    return StoreRecords.ofBroker(
+        store, own ? Optional.of(absolute(broker.getBrokerDataDirectory())) : Optional.empty());
+  }
+
+  private static Path absolute(File file) {
+    return file.toPath().toAbsolutePath().normalize();
   }
 
   /** Whether there is neither a store, nor the remains of one that the broker was replacing. */

@@ -204,8 +204,10 @@ public final class StoreOpening {
   /** Opens the store, and makes one if there is none; or says why not. */
   MessageStore open() throws IOException {
     StartupRepair repair = new StartupRepair(storeDirectory, options);
+    // ExpectedStore has decided that a missing store may be created.
     MessageStore store =
-        open((directory, with) -> repair.open(() -> LevelDbMessageStore.open(directory, with)));
+        open((directory, with) ->
+            repair.open(() -> LevelDbMessageStore.open(directory, with.withCreateIfMissing(true))));
     repaired = repair.hasRepaired();
     return store;
   }

@@ -180,7 +180,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     }
     return writable(
         toMake
-            ? LevelDbMessageStore.open(path, StoreOptions.DEFAULT)
+            ? LevelDbMessageStore.open(path, StoreOptions.DEFAULT.withCreateIfMissing(true))
             : LevelDbMessageStore.open(openEngine(), StoreOptions.DEFAULT));
   }
 

@@ -3,9 +3,12 @@ package io.levee.activemq;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreBackup;
+import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.store.ProgressListener;
+import io.levee.store.StoreException;
 import io.levee.system.TestBroker;
 import io.levee.testkit.process.Launcher;
 import io.levee.testkit.process.Platform;
@@ -53,6 +56,24 @@ final class UnmountedVolumeTest {
     }
   }
 
+  /**
+   * Opens a store with the library. Arguments: its directory, and {@code createIfMissing} if any.
+   */
+  static final class Program {
+    public static void main(String[] args) {
+      StoreOptions options = StoreOptions.DEFAULT.withDiskReserveBytes(0);
+      if (args.length > 1) {
+        options = options.withCreateIfMissing(Boolean.parseBoolean(args[1]));
+      }
+      try {
+        LevelDbMessageStore.open(Path.of(args[0]), options).close();
+        System.out.println("result: started");
+      } catch (StoreException e) {
+        System.out.println("result: " + e.getMessage());
+      }
+    }
+  }
+
   @BeforeEach
   void createDisk() throws IOException {
     assumeTrue(Platform.isRoot(), "needs root");
@@ -83,22 +104,26 @@ final class UnmountedVolumeTest {
     }
   }
 
-  /** "installed" has a {@code conf}, "embedded" has none, and "default" sets no data directory. */
-  private String start(String kind) throws IOException {
+  /**
+   * "installed" has a {@code conf}, "embedded" has none, "default" sets no data directory, and
+   * "library" has no broker.
+   */
+  private String start(String kind, String... more) throws IOException {
     List<String> options = new ArrayList<>(List.of("-Djava.io.tmpdir=" + root.resolve("tmp")));
     if (kind.equals("installed")) {
       options.add("-Dactivemq.conf=" + root.resolve("conf"));
     }
     Launcher broker =
-        Launcher.java(options, Once.class)
+        Launcher.java(options, kind.equals("library") ? Program.class : Once.class)
             .directory(root)
             .environment("XDG_STATE_HOME", root.resolve("state").toString())
             .arguments(volume.resolve("levee").toString());
-    return (kind.equals("default") ? broker : broker.arguments(volume.toString())).run();
+    boolean hasData = kind.equals("installed") || kind.equals("embedded");
+    return (hasData ? broker.arguments(volume.toString()) : broker.arguments(more)).run();
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"installed", "embedded", "default"})
+  @ValueSource(strings = {"installed", "embedded", "default", "library"})
   void refusalNamesTheMount(String kind) throws IOException {
     mountVolume();
     assertThat(start(kind)).contains("result: started");
@@ -113,7 +138,7 @@ final class UnmountedVolumeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"embedded", "default"})
+  @ValueSource(strings = {"embedded", "default", "library"})
   void embeddedBrokerStartsAfreshOnItsVolume(String kind) throws IOException {
     mountVolume();
     assertThat(start(kind)).contains("result: started");
@@ -122,6 +147,17 @@ final class UnmountedVolumeTest {
     }
 
     assertThat(start(kind)).contains("result: started");
+  }
+
+  @Test
+  void programCanGiveUpItsVolume() throws IOException {
+    mountVolume();
+    assertThat(start("library")).contains("result: started");
+    unmount();
+
+    assertThat(start("library", "true")).contains("result: started");
+    assertThat(start("library")).contains("result: started");
+    assertThat(root.resolve("state/levee")).isEmptyDirectory();
   }
 
   @Test

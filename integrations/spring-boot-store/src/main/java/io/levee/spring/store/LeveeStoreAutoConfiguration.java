@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -88,9 +89,13 @@ public final class LeveeStoreAutoConfiguration {
   @Bean
   @Lazy // a context that is only refreshed, as in a CDS training run, creates nothing
   @ConditionalOnMissingBean(MessageStore.class)
-  LevelDbMessageStore leveeMessageStore(ServiceDirectory directory, StoreOptions options)
+  LevelDbMessageStore leveeMessageStore(
+      ServiceDirectory directory, StoreOptions options, ListableBeanFactory beans)
       throws IOException {
-    return directory.openStore(options);
+    // With rows, the store is only a copy, so a lost disk must not stop the service.
+    boolean copy = beans.getBeanNamesForType(RowConfiguration.class, false, false).length > 0;
+    return directory.openStore(
+        copy && options.createIfMissing().isEmpty() ? options.withCreateIfMissing(true) : options);
   }
 
   @Bean

@@ -11,6 +11,7 @@ import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +31,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.jms.autoconfigure.JmsAutoConfiguration;
@@ -310,6 +313,21 @@ final class LeveeStoreAutoConfigurationTest {
     assertRefused(
         runner().withPropertyValues("levee.create-if-missing=false"), directory.toString());
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  @DisabledIfEnvironmentVariable(named = "XDG_STATE_HOME", matches = ".*")
+  void aLostMountStopsOnlyAServiceWithoutADatabase(@TempDir Path home) throws Exception {
+    Path store = directory.resolve("store");
+    UUID name = UUID.nameUUIDFromBytes(store.toString().getBytes(StandardCharsets.UTF_8));
+    Path records = Files.createDirectories(home.resolve(".local/state/levee"));
+    Files.writeString(records.resolve("levee-store-" + name), store + "\n" + directory + "\n");
+    String[] machine = {"user.home=" + home, "java.io.tmpdir=" + home};
+
+    assertRefused(withoutDatabase().withSystemProperties(machine), "which is not mounted");
+    withDatabase()
+        .withSystemProperties(machine)
+        .run(context -> assertThat(health(context).getStatus()).isEqualTo(Status.UP));
   }
 
   @Test

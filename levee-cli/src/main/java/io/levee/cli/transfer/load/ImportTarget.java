@@ -49,7 +49,7 @@ final class ImportTarget implements AutoCloseable {
     try {
       store =
           create
-              ? LevelDbMessageStore.open(place.path(), options)
+              ? LevelDbMessageStore.open(place.path(), options.withCreateIfMissing(true))
               : LevelDbMessageStore.open(place.openEngine(), options);
     } catch (IOException | RuntimeException e) {
       marker.close();

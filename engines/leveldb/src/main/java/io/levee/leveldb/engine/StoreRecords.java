@@ -1,9 +1,8 @@
-package io.levee.activemq.lifecycle;
+package io.levee.leveldb.engine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
-import io.levee.activemq.access.AdapterLog;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Mount;
 import java.io.IOException;
@@ -13,22 +12,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.util.IOHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records outside a store that a broker has it, and on which mount. A record is a file of two
- * lines: the store's path and its mount point.
+ * Records outside a store that a broker or a program has it, and on which mount. A record is a file
+ * of two lines: the store's path and its mount point.
  *
- * <p>One record is in the broker's data directory. That may be on the store's volume too, so a
- * store on a volume of its own gets a second one: in ActiveMQ's {@code conf} if that is writable,
- * or else in the user's state directory.
+ * <p>A broker has one in its data directory. That may be on the store's volume too, so a store on a
+ * volume of its own gets one elsewhere: in ActiveMQ's {@code conf} if that is writable, or else in
+ * the user's state directory.
  */
-final class StoreRecords {
+public final class StoreRecords {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = LoggerFactory.getLogger(StoreRecords.class);
 
   /**
    * Where a record can be.
@@ -56,23 +53,36 @@ final class StoreRecords {
   }
 
   private final Path store;
+  private final String owner;
   private final List<Place> places = new ArrayList<>();
 
-  /** The records of {@code broker}, which may be null. */
-  StoreRecords(BrokerService broker, Path storeDirectory) {
-    store = storeDirectory.normalize();
-    if (broker == null) {
-      return;
-    }
-    Path data = absolute(broker.getDataDirectoryFile().getPath());
-    // All embedded brokers share the default directory.
-    if (!data.equals(absolute(IOHelper.getDefaultDataDirectory()))
-        && !data.startsWith(store.getParent())) {
-      Path own = absolute(broker.getBrokerDataDirectory().getPath());
-      places.add(new Place(own.resolve("levee-store"), false, false));
-    }
+  private StoreRecords(Path storeDirectory, String owner) {
+    store = storeDirectory.toAbsolutePath().normalize();
+    this.owner = owner;
+  }
+
+  /** For a store that is not recorded. */
+  public static StoreRecords none(Path storeDirectory) {
+    return new StoreRecords(storeDirectory, "");
+  }
+
+  /** The records of a broker, which may have a data directory of its own. */
+  public static StoreRecords ofBroker(Path storeDirectory, Optional<Path> data) {
+    StoreRecords records = new StoreRecords(storeDirectory, "broker");
+    data.ifPresent(own -> records.places.add(new Place(own.resolve("levee-store"), false, false)));
+    records.addPlaceForVolume(System.getProperty("activemq.conf", ""));
+    return records;
+  }
+
+  /** The records of a program that embeds a store. */
+  public static StoreRecords ofProgram(Path storeDirectory) {
+    StoreRecords records = new StoreRecords(storeDirectory, "program");
+    records.addPlaceForVolume("");
+    return records;
+  }
+
+  private void addPlaceForVolume(String conf) {
     String name = "levee-store-" + UUID.nameUUIDFromBytes(store.toString().getBytes(UTF_8));
-    String conf = System.getProperty("activemq.conf", "");
     if (!conf.isEmpty() && Files.isWritable(Path.of(conf))) {
       places.add(new Place(absolute(conf).resolve(name), true, false));
     } else if (!store.startsWith(temporary()) && !store.startsWith("/dev/shm")) {
@@ -93,7 +103,7 @@ final class StoreRecords {
   }
 
   /** Names the mount of the recorded store if it is gone. */
-  Optional<String> lostMount() throws IOException {
+  public Optional<String> lostMount() throws IOException {
     for (Entry entry : entries()) {
       if (entry.isUnmounted()) {
         return Optional.of(describe(entry) + ", which is not mounted");
@@ -103,7 +113,7 @@ final class StoreRecords {
   }
 
   /** Names the recorded store, unless that was given up for another directory. */
-  Optional<String> earlierStore() throws IOException {
+  public Optional<String> earlierStore() throws IOException {
     return entries().stream()
         .filter(entry -> !entry.place().shared())
         .filter(entry -> entry.store().equals(store) || !entry.isDisposed())
@@ -115,7 +125,7 @@ final class StoreRecords {
    * Refuses the store of the broker {@code owner} while this broker's own still exists. A standby
    * or a renamed broker has no other store, and so may take it over.
    */
-  void requireNoOtherStore(String owner) throws IOException {
+  public void requireNoOtherStore(String owner) throws IOException {
     for (Entry entry : entries()) {
       if (!entry.store().equals(store) && !entry.isDisposed()) {
         throw new IOException(
@@ -127,9 +137,10 @@ final class StoreRecords {
   }
 
   private String describe(Entry entry) {
-    return "%s records that this broker had one %s, on the mount %s"
+    return "%s records that this %s had one %s, on the mount %s"
         .formatted(
             entry.place().file(),
+            owner,
             entry.store().equals(store) ? "there" : "in " + entry.store(),
             entry.mount());
   }
@@ -138,7 +149,7 @@ final class StoreRecords {
    * Refuses a store that the recorded mount used to hide, such as the original of a move to that
    * volume. A store that was restored or copied there is newer than the record.
    */
-  void requireNotBeneathMount() throws IOException {
+  public void requireNotBeneathMount() throws IOException {
     for (Entry entry : entries()) {
       if (entry.store().equals(store)
           && entry.isUnmounted()
@@ -174,8 +185,8 @@ final class StoreRecords {
     return new String(Files.readAllBytes(place.file()), UTF_8);
   }
 
-  /** Only warns of a failure, because a broker must also start on a full disk. */
-  void write() {
+  /** Only warns of a failure, because a store must also open on a full disk. */
+  public void write() {
     for (Place place : places) {
       try {
         Path mount = Mount.pointOf(store);
@@ -187,7 +198,7 @@ final class StoreRecords {
       } catch (IOException e) {
         LOG.warn(
             "Cannot record the store in {}: {}. Make that directory writable, or set"
-                + " createIfMissing=false, so that an unmounted disk cannot start an empty broker.",
+                + " createIfMissing=false, so that an unmounted disk cannot start an empty store.",
             place.file(),
             e.toString());
       }
