@@ -43,7 +43,7 @@ public final class ArchiveSwitch {
           ("The store%s has an archive%s, but none is configured. Set it again. To switch it off,"
                   + " as you must for a copy of the store's files, start once with"
                   + " archiveDirectory=none (LEVEE_ARCHIVE_DIRECTORY, levee.archive.directory,"
-                  + " --archive), or with StoreOptions.withoutArchive().")
+                  + " --archive, the chart's archive.switchOff), or with StoreOptions.withoutArchive().")
               .formatted(
                   directory.map(path -> " in " + path).orElse(""),
                   directory.flatMap(ArchiveHint::read).map(path -> " in " + path).orElse("")));

@@ -87,7 +87,8 @@ public final class ExpectedStore {
       throw new IOException(
           ("There is no store in %s, but %s. Nothing was changed. Check the directory, and that its"
                   + " disk is mounted, or restore the store. For a deliberate new start with an empty"
-                  + " store, set createIfMissing=true for that one start.")
+                  + " store, set createIfMissing=true for that one start (levee.create-if-missing,"
+                  + " --create-if-missing).")
               .formatted(settings.storeDirectory(), reason.get()));
     }
   }

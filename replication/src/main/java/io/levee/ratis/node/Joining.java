@@ -94,7 +94,8 @@ final class Joining {
           ("Node %s has no store in %s, and no peer has one, but createIfMissing is false or this"
                   + " broker has had a store. Check that the disks are mounted, or"
                   + " restore the store. For a deliberate new start with an empty cluster, set"
-                  + " createIfMissing=true for that one start.")
+                  + " createIfMissing=true for that one start (levee.create-if-missing,"
+                  + " --create-if-missing).")
               .formatted(node.self().id(), directory.store()));
     }
     return cluster;

@@ -126,7 +126,7 @@ public final class JsonLinesReader implements Closeable {
       line = json.currentLocation().getLineNr();
       throw new IllegalArgumentException(
           ("Invalid JSON: %s. The input must be JSON Lines, plain or gzip, and only its start may"
-                  + " have a byte order mark.")
+                  + " have a byte order mark. Remove those of concatenated files.")
               .formatted(e.getOriginalMessage()),
           e);
     }
