@@ -78,7 +78,7 @@ public final class LevelDbMessageStore implements MessageStore {
    * Opens the store in {@code directory}, or creates one if the directory is missing or empty. A
    * store of format 1 is migrated.
    *
-   * <p>Unless {@link StoreOptions#withCreateIfMissing} is set, a store on a volume of its own is
+   * <p>Unless {@link StoreOptions#withCreateIfMissing} is true, a store on a volume of its own is
    * recorded in {@code XDG_STATE_HOME} or {@code ~/.local/state}, and no other takes its place
    * while that volume is unmounted.
    *

@@ -37,19 +37,13 @@ final class StoreOpener {
   private StoreOpener() {}
 
   static StoreComponents open(Path directory, StoreOptions options) {
-    if (options.createIfMissing().isEmpty()) {
-      return openUnlessUnmounted(directory, options);
-    }
-    if (options.createIfMissing().get()) {
+    if (options.createIfMissing().orElse(false)) {
       return open(directory, options, LevelDbEngine::open);
     }
-    if (isVacant(directory)) {
+    boolean mayCreate = options.createIfMissing().isEmpty();
+    if (!mayCreate && isVacant(directory)) {
       throw noStore(directory, "and createIfMissing is false");
     }
-    return openExisting(directory, options);
-  }
-
-  private static StoreComponents openUnlessUnmounted(Path directory, StoreOptions options) {
     StoreRecords records = StoreRecords.ofProgram(directory);
     try {
       Optional<String> lostMount = records.lostMount();
@@ -60,7 +54,10 @@ final class StoreOpener {
     } catch (IOException e) {
       throw new StoreException(StoreException.Code.DIRECTORY_UNUSABLE, e.getMessage(), e);
     }
-    StoreComponents opened = open(directory, options, LevelDbEngine::open);
+    StoreComponents opened =
+        mayCreate
+            ? open(directory, options, LevelDbEngine::open)
+            : openExisting(directory, options);
     records.write();
     return opened;
   }

@@ -10,6 +10,7 @@ import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.DestinationInfo;
 import jakarta.jms.JMSException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -73,7 +74,14 @@ final class QueueWalk {
   /** Copies each match, also if a consumer has it, and returns their number. */
   int copy(ActiveMQDestination to) throws Exception {
     target = _ -> to;
-    return walk(Route.COPY);
+    try {
+      return walk(Route.COPY);
+    } catch (IOException e) { // ActiveMQ calls a send that must not wait for room "aborted"
+      throw new IOException(
+          "The copy to %s has stopped after %d messages. If its quota or the store is full, make room, and copy the rest. Cause: %s"
+              .formatted(to, done, e.getMessage()),
+          e);
+    }
   }
 
   /** Removes each match, as a purge does also if a consumer has it, and returns their number. */

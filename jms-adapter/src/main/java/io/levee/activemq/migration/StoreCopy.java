@@ -528,12 +528,17 @@ public final class StoreCopy implements AutoCloseable {
 
   /** {@code here} is whether the copy that its mark records is the one in this store. */
   private static void requireNotCopied(FormerSource source, boolean here) throws IOException {
+    Optional<String> target = source.target();
+    if (source.isRetired() && source.exists() && target.isEmpty()) {
+      throw new IOException(
+          "%s is blocked, but has no mark of a copy, so its messages may be the only ones. To copy them, see \"Undo the retirement\" in levee/docs/rollback.md."
+              .formatted(subject(source)));
+    }
     if (source.isRetired()) {
       throw new IOException(
           "%s was retired, but this Levee store is not its copy. Check the directory of the Levee store, and that its disk is mounted. If this is the right Levee store, remove copyFrom. To copy the outdated messages again, undo the retirement first."
               .formatted(subject(source)));
     }
-    Optional<String> target = source.target();
     if (target.isPresent() && !here) {
       throw new IOException(
           "%s was already copied to %s; a second copy would deliver its messages again. Check that the disk of that store is mounted. An active and a standby broker must share one directory. To copy it again, delete its mark %s: a file beside KahaDB's journals, or a row in a JDBC store's table of subscriptions. Otherwise remove copyFrom."

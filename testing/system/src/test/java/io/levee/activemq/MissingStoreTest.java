@@ -273,6 +273,19 @@ final class MissingStoreTest extends FaultCase {
         });
   }
 
+  @Test
+  void aStandbyMayReachItsStoreByAnotherPath() throws Exception {
+    Path own = adapterDirectory();
+    storeOneMessage();
+    broker = newBroker("other");
+    start();
+    stop();
+
+    moveTo(Files.createSymbolicLink(directory.resolve("link"), own));
+
+    assertThat(messagesWith("")).containsExactly("kept");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anotherBrokersStoreIsRefusedWhileThisOneStillHasItsOwn(boolean deliberate) throws Exception {

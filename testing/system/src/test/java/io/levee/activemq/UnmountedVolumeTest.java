@@ -150,6 +150,16 @@ final class UnmountedVolumeTest {
   }
 
   @Test
+  void programThatNeverCreatesAStoreRecordsItsVolumeToo() throws IOException {
+    mountVolume();
+    assertThat(start("library", "true")).contains("result: started");
+    assertThat(start("library", "false")).contains("result: started");
+    unmount();
+
+    assertThat(start("library")).contains("which is not mounted");
+  }
+
+  @Test
   void programCanGiveUpItsVolume() throws IOException {
     mountVolume();
     assertThat(start("library")).contains("result: started");

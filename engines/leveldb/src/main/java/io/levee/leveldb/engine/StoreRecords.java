@@ -127,7 +127,7 @@ public final class StoreRecords {
    */
   public void requireNoOtherStore(String owner) throws IOException {
     for (Entry entry : entries()) {
-      if (!entry.store().equals(store) && !entry.isDisposed()) {
+      if (!entry.isDisposed() && !Files.isSameFile(entry.store(), store)) {
         throw new IOException(
             ("The store in %s belongs to broker '%s', and %s. Nothing was changed. Correct the"
                     + " directory. To leave the former store deliberately, delete %s.")

@@ -90,12 +90,20 @@ public final class LeveeStoreAutoConfiguration {
   @Lazy // a context that is only refreshed, as in a CDS training run, creates nothing
   @ConditionalOnMissingBean(MessageStore.class)
   LevelDbMessageStore leveeMessageStore(
-      ServiceDirectory directory, StoreOptions options, ListableBeanFactory beans)
+      ServiceDirectory directory,
+      StoreOptions options,
+      LeveeProperties properties,
+      ListableBeanFactory beans)
       throws IOException {
     // With rows, the store is only a copy, so a lost disk must not stop the service.
     boolean copy = beans.getBeanNamesForType(RowConfiguration.class, false, false).length > 0;
     return directory.openStore(
-        copy && options.createIfMissing().isEmpty() ? options.withCreateIfMissing(true) : options);
+        options
+            .createIfMissing()
+            .or(() -> Optional.ofNullable(properties.createIfMissing()))
+            .or(() -> copy ? Optional.of(true) : Optional.empty())
+            .map(options::withCreateIfMissing)
+            .orElse(options));
   }
 
   @Bean

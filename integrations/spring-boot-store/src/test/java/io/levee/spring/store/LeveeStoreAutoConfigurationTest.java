@@ -312,6 +312,11 @@ final class LeveeStoreAutoConfigurationTest {
   void aMissingStoreFailsTheStartAlsoIfNothingListens() {
     assertRefused(
         runner().withPropertyValues("levee.create-if-missing=false"), directory.toString());
+    assertRefused(
+        runner()
+            .withPropertyValues("levee.create-if-missing=false")
+            .withBean(StoreOptions.class, () -> StoreOptions.DEFAULT),
+        directory.toString());
     assertThat(directory).isEmptyDirectory();
   }
 

@@ -109,7 +109,7 @@ final class SubscriptionCopy {
     try {
       return OfflineStore.selects(subscription, message);
     } catch (JMSException cannotTell) {
-      return true; // it only decides on a warning
+      return true; // the risk is then reported
     }
   }
 

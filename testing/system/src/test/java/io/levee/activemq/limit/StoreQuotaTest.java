@@ -304,6 +304,24 @@ final class StoreQuotaTest extends FaultCase {
     assertThat(stored(EU)).isEqualTo(1);
   }
 
+  @Test
+  void aCopyThatReachesTheQuotaSaysHowFarItGot() throws Exception {
+    startWith(oneMessageEach("orders.>"));
+    sendTo(FREE, "first");
+    sendTo(FREE, "second");
+    Queue source = (Queue) broker.getDestination(FREE);
+    sendTo(EU, "full");
+
+    assertThatThrownBy(
+            () -> source.copyMatchingMessagesTo(broker.getAdminConnectionContext(), "", EU))
+        .hasMessageContainingAll("stopped after 0 messages", "make room");
+
+    ((Queue) broker.getDestination(EU)).purge();
+    assertThat(source.copyMatchingMessagesTo(broker.getAdminConnectionContext(), "", EU, 1))
+        .isOne();
+    assertThat(stored(EU)).isOne();
+  }
+
   private long sweepsThatKeptUs() {
     return log.lines().stream().filter(line -> line.contains("orders.us is kept")).count();
   }

@@ -80,6 +80,21 @@ final class StockConfigurationTest extends MigrationCase {
   }
 
   @Test
+  void journalsThatArePutIntoTheBlockedDirectoryAreNotCalledOutdated() throws Exception {
+    startLevee(false);
+    stop();
+    sendThrough(kahaDb("production"), "only copy");
+    Launcher.of("sh", "-ec", "cp production/db* data/kahadb").directory(directory).run();
+    adapter.setCopyFrom(stockKahaDb());
+
+    assertThat(refusal()).hasMessageContainingAll("may be the only ones", "Undo the retirement");
+
+    Launcher.of("sh", "-ec", documented("Undo the retirement", "sh")).directory(directory).run();
+    startLevee(true);
+    assertThat(drain()).containsExactly("only copy");
+  }
+
+  @Test
   void anUndoneBlockStaysUndoneOnceKahaDbIsUsed() throws Exception {
     storeAMessage();
     Launcher.of("sh", "-ec", documented("Undo the retirement", "sh")).directory(directory).run();
