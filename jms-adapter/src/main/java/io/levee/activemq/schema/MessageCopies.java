@@ -194,6 +194,7 @@ public final class MessageCopies {
     boolean dead = kind(message, source.destination()) == Kind.DEAD && target.isQueue();
     Origin origin = dead ? origin(message).orElseThrow() : source;
     rename(message, tag(copySeed, message.getMessageId()));
+    assumeNoneIn(target); // no stored message has a tag from this seed
     claim(message, source, target, false);
     address(message, origin, target, dead ? Kind.DEAD : Kind.MOVED);
   }
