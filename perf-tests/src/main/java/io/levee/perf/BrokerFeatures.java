@@ -80,7 +80,7 @@ final class BrokerFeatures {
           row("jms-virtual-topic", 50, BrokerFeatures::virtualTopic),
           row(
               "jms-delayed",
-              30,
+              300,
               (b, n) ->
                   timed(
                       n,
@@ -127,18 +127,12 @@ final class BrokerFeatures {
           row("jmx-move", 200, (b, n) -> move(b, n, BATCH)),
           // ActiveMQ asks for a sync when it moves a message that was sent without a transaction.
           row("jmx-move-synced", 50, (b, n) -> move(b, n, 0)),
-          row(
+          // ActiveMQ's own copy repeats the first page instead of reading on.
+          new Feature(
               "jmx-copy",
               200,
-              (b, n) -> {
-                fill(b.jms, STORED, n, PLAIN);
-                return timed(
-                    n,
-                    () -> {
-                      b.view(STORED).copyMatchingMessagesTo("", QUEUE.getQueueName());
-                      return b.await(QUEUE, n);
-                    });
-              }),
+              on("levee", BrokerFeatures::copy),
+              kahaDb("KahaDB's move", (b, n) -> move(b, n, BATCH))),
           row(
               "jmx-remove",
               200,
@@ -177,7 +171,10 @@ final class BrokerFeatures {
           replicated("cluster-consume", 300, (b, n) -> consume(b, n, 0)),
           replicated("cluster-10mib", 1, (b, n) -> inAndOut(b, n, 10 << 20, 0)),
           new Feature(
-              "cluster-verify", 500, ByteCosts.READ, on("cluster", CommandFeatures::verify)),
+              "cluster-verify",
+              500,
+              CommandFeatures.afterStart(ByteCosts.READ),
+              on("cluster", CommandFeatures::verify)),
           new Feature(
               "cluster-catch-up", 500, ByteCosts.WRITE, on("cluster", BrokerFeatures::rejoin)));
 
@@ -187,8 +184,10 @@ final class BrokerFeatures {
     return new Feature(name, size, on("levee", work), kahaDb("KahaDB", work));
   }
 
+  /** KahaDB has no replication, and a cluster does all that a single node does. */
   private static Feature replicated(String name, int size, OnBroker work) {
-    return new Feature(name, size, on("cluster", work), kahaDb("KahaDB, one node", work));
+    return new Feature(
+        name, size, new Side("Levee, one node", true, on("levee", work)), on("cluster", work));
   }
 
   private static List<Side> kahaDb(String title, OnBroker work) {
@@ -384,6 +383,16 @@ final class BrokerFeatures {
         n,
         () -> {
           b.view(STORED).moveMatchingMessagesTo("", QUEUE.getQueueName());
+          return b.await(QUEUE, n);
+        });
+  }
+
+  private static double copy(ManagedBroker b, int n) throws Exception {
+    fill(b.jms, STORED, n, PLAIN);
+    return timed(
+        n,
+        () -> {
+          b.view(STORED).copyMatchingMessagesTo("", QUEUE.getQueueName());
           return b.await(QUEUE, n);
         });
   }

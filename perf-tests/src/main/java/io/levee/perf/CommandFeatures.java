@@ -144,8 +144,8 @@ final class CommandFeatures {
               WRITE,
               (bench, n) -> edit(n / 10, "dlq", "retry", fresh(bench, n), "--all")),
           row("run-now", WRITE, CommandFeatures::runNow),
-          new Feature("levee-xa-list", 100, READ, CommandFeatures::listBranches),
-          new Feature("levee-shell", 100, ByteCosts.WRITE_EACH, CommandFeatures::shell),
+          new Feature("levee-xa-list", 100, afterStart(READ), CommandFeatures::listBranches),
+          new Feature("levee-shell", 100, afterStart(ByteCosts.WRITE_EACH), CommandFeatures::shell),
           BrokerFeatures.row(
               "levee-send",
               100,
@@ -177,12 +177,22 @@ final class CommandFeatures {
                     n,
                     "--yes");
               }),
-          new Feature("levee-resend", 500, WRITE, CommandFeatures::resend));
+          new Feature("levee-resend", 500, afterStart(WRITE), CommandFeatures::resend));
 
   private CommandFeatures() {}
 
   private static Feature row(String command, Side peer, Work work) {
-    return new Feature("levee-" + command, SIZE, peer, work);
+    return new Feature("levee-" + command, SIZE, afterStart(peer), work);
+  }
+
+  /** Adds the time of a command that does nothing. */
+  static Side afterStart(Side bytes) {
+    return new Side(
+        "a start and " + bytes.name(),
+        true,
+        (bench, n) ->
+            timed(1, () -> run(List.of(), "stats", "--help").isBlank() ? 0 : 1)
+                + bytes.work().seconds(bench, n));
   }
 
   static double verify(ManagedBroker b, int n) throws Exception {

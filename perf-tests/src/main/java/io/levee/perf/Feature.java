@@ -25,7 +25,7 @@ record Feature(String name, int size, Work levee, List<Side> peers) {
     void run() throws Exception;
   }
 
-  /** A peer's work. A {@code bound} is the cost of the bytes alone, which no store can beat. */
+  /** A peer's work. A {@code bound} is a part of the work, which no store can beat. */
   record Side(String name, boolean bound, Work work) {}
 
   Feature(String name, int size, Side peer, Work levee) {

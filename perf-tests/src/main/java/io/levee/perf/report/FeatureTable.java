@@ -26,7 +26,7 @@ public final class FeatureTable {
     }
   }
 
-  /** With {@code bound}, the peer is the cost of the bytes alone, so the row is never behind. */
+  /** With {@code bound}, the peer does only a part of the work, so the row is never behind. */
   public record Row(String name, int size, Times levee, String against, boolean bound, Times peer) {
     public double worstRatio() {
       return Math.min(peer.small / levee.small, peer.large / levee.large);
