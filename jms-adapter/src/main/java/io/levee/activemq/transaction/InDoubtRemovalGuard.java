@@ -217,6 +217,9 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
 
   private static Optional<Need> needing(
       MessageStore store, Bytes subscription, Function<Destination, String> refusal) {
+    if (store.dtx().list(0, 1).items().isEmpty()) { // saves a visit to every destination
+      return Optional.empty();
+    }
     for (DestinationInfo each : store.destinations()) {
       Optional<BranchInfo> branch = store.dtx().needing(each.destination(), subscription);
       if (branch.isPresent()) {
