@@ -233,6 +233,19 @@ final class MemoryCeilingTest extends MemoryCase {
   }
 
   @Test
+  void aBrowseThatEndsEarlyNamesTheCommandThatShowsTheRest() throws Exception {
+    startUncached();
+    ActiveMQQueue whole = (ActiveMQQueue) backlog(false, "whole", 50, 52);
+    ActiveMQQueue cut = (ActiveMQQueue) backlog(false, "cut", 40, 40, 40);
+
+    assertThat(region(whole).browse()).hasSize(2);
+    assertThat(log.has("A browse of")).isFalse();
+    assertThat(region(cut).browse()).hasSizeLessThan(3);
+
+    assertThat(log.has("of 3 messages, because memoryUsage is full. Use 'levee browse'")).isTrue();
+  }
+
+  @Test
   void aBrowseOfATopicEndsWhereTheMemoryWould() throws Exception {
     startUncached();
 
