@@ -18,8 +18,8 @@ import org.apache.activemq.command.Message;
 
 /**
  * Moves, copies or removes messages of a running queue in one commit, for the {@code levee} command
- * and for JMX. It sends the copies first and claims the originals last, because giving one back can
- * change its place in the queue.
+ * and for JMX. It sends the copies first and claims the originals last, because later messages can
+ * overtake a claimed one.
  */
 final class QueueBatch {
 

@@ -3,14 +3,18 @@ package io.levee.activemq.admin;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.schema.JmsMessages;
 import io.levee.store.Position;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.activemq.broker.region.IndirectMessageReference;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
@@ -20,6 +24,7 @@ import org.apache.activemq.broker.region.cursors.AbstractPendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
+import org.apache.activemq.broker.region.cursors.QueueDispatchPendingList;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 
@@ -227,7 +232,7 @@ final class QueueClaims {
       }
     }
     if (!references.isEmpty()) {
-      locked(() -> locked(CursorMembers.pagedInLock(queue), () -> references.forEach(this::put)));
+      locked(() -> locked(CursorMembers.pagedInLock(queue), () -> putBack(references)));
     }
     if (returns) {
       store.cursor().nextEpoch();
@@ -238,14 +243,50 @@ final class QueueClaims {
     queue.wakeup();
   }
 
-  private void put(QueueMessageReference reference) {
-    if (!reference.isDropped()) {
-      if (cursor instanceof AbstractPendingMessageCursor audited) {
-        audited.recordUniqueId(reference.getMessageId());
-      }
-      CursorMembers.pagedIn(queue).addMessageLast(reference);
-      CursorMembers.undispatched(queue).addMessageLast(reference);
+  /** Puts each stored message where it was: among those that wait, or among the cursor's. */
+  private void putBack(List<QueueMessageReference> references) {
+    List<MessageReference> back = new ArrayList<>(references);
+    back.removeIf(MessageReference::isDropped);
+    if (cursor instanceof AbstractPendingMessageCursor audited) {
+      back.forEach(each -> audited.recordUniqueId(each.getMessageId()));
     }
+    if (cursor instanceof AbstractStoreCursor paging) {
+      synchronized (paging) {
+        PendingList buffered = PrivateMembers.buffered(paging);
+        long head = firstSequence(buffered.values());
+        Predicate<MessageReference> later =
+            each -> each.isPersistent() && JmsMessages.sequence(each) > head;
+        List<Message> cached =
+            back.stream().filter(later).map(MessageReference::getMessage).toList();
+        back.removeIf(later);
+        insert(cached, buffered, _ -> true);
+        CursorMembers.shrink(paging, -cached.size());
+      }
+      recount();
+    }
+    back.forEach(CursorMembers.pagedIn(queue)::addMessageLast);
+    QueueDispatchPendingList page = (QueueDispatchPendingList) CursorMembers.undispatched(queue);
+    insert(back, page, each -> !PrivateMembers.redeliveries(page).contains(each));
+  }
+
+  /** A list can only append, so its later messages that are {@code movable} are added again. */
+  private static void insert(
+      List<? extends MessageReference> messages,
+      PendingList list,
+      Predicate<MessageReference> movable) {
+    long first = firstSequence(messages);
+    List<MessageReference> later =
+        list.values().stream()
+            .filter(each -> JmsMessages.sequence(each) > first)
+            .filter(movable)
+            .toList();
+    later.forEach(list::remove);
+    JmsMessages.inStoreOrder(Stream.concat(later.stream(), messages.stream()))
+        .forEach(list::addMessageLast);
+  }
+
+  private static long firstSequence(Collection<? extends MessageReference> messages) {
+    return messages.stream().mapToLong(JmsMessages::sequence).min().orElse(Long.MAX_VALUE);
   }
 
   private void locked(Runnable step) {

@@ -1,12 +1,9 @@
 package io.levee.activemq.lookahead;
 
 import io.levee.activemq.host.PrivateMembers;
-import io.levee.store.Position;
+import io.levee.activemq.schema.JmsMessages;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.cursors.PendingList;
@@ -58,17 +55,9 @@ final class QueuePage extends QueueDispatchPendingList {
       return;
     }
     PendingList waiting = PrivateMembers.redeliveries(this);
-    Map<Long, List<MessageReference>> sorted =
-        Stream.concat(returned.stream(), waiting.values().stream())
-            .collect(Collectors.groupingBy(QueuePage::sequence, TreeMap::new, Collectors.toList()));
+    List<MessageReference> sorted =
+        JmsMessages.inStoreOrder(Stream.concat(returned.stream(), waiting.values().stream()));
     waiting.clear();
-    sorted.values().forEach(same -> same.forEach(waiting::addMessageLast));
-  }
-
-  /** Messages that are not stored come last. */
-  private static long sequence(MessageReference message) {
-    return message.getMessage().getMessageId().getEntryLocator() instanceof Position at
-        ? at.sequence()
-        : Long.MAX_VALUE;
+    sorted.forEach(waiting::addMessageLast);
   }
 }

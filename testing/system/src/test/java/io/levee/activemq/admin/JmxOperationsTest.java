@@ -162,6 +162,31 @@ final class JmxOperationsTest extends FaultCase {
     assertNothingIsLeft();
   }
 
+  /** The target is removed before the commit, when the queue has already given the matches up. */
+  @ParameterizedTest
+  @EnumSource(names = {"CACHED", "PARTLY_CACHED", "STORED"})
+  void aMoveThatFailsAtItsCommitKeepsTheOrder(Backlog kind) throws Exception {
+    QueueViewMBean queue = fill(kind);
+    Queue region = (Queue) broker.getDestination(QUEUE);
+    region.setMaxBrowsePageSize(20);
+    region.browse();
+
+    for (int first : new int[] {2, 100, 800}) {
+      beforeSend.put(
+          first + 4,
+          () -> {
+            broker.getAdminView().removeQueue("target");
+            return null;
+          });
+      String selector = "n = %d OR n = %d OR n = %d".formatted(first, first + 2, first + 4);
+      assertThatThrownBy(() -> queue.moveMatchingMessagesTo(selector, "target"))
+          .hasStackTraceContaining("was removed");
+    }
+
+    assertDelivers(QUEUE, n -> true);
+    assertNothingIsLeft();
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"CACHED", "STORED", "MIXED"})
   void aMoveNeitherDispatchesNorFillsTheMemory(Backlog kind) throws Exception {
