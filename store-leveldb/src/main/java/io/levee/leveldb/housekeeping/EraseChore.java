@@ -12,16 +12,21 @@ import io.levee.leveldb.housekeeping.Housekeeper.Stop;
 import io.levee.leveldb.key.CountersRecord.Lane;
 import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.visible.Visible.DestinationView;
 import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
 import io.levee.store.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Gatherers;
 
 /**
  * Erases purged messages in bounded batches, and then the remaining keys of removed destinations.
@@ -32,6 +37,12 @@ public final class EraseChore implements Housekeeper.Chore {
   private static final int BATCH_MESSAGES = 1_000;
   private static final long BATCH_BYTES = 2L << 20;
   private static final long DELETED_CHUNK_BYTES = 64;
+  private static final int BATCH_DESTINATIONS = 50;
+
+  /** Where keys of a destination may be left when its messages are gone. */
+  private static final List<KeyFamily> LEFT_OVER =
+      List.of(
+          KeyFamily.REDELIVERY, KeyFamily.DEAD_LETTER, KeyFamily.SUBSCRIPTION, KeyFamily.SETTLED);
 
   private final StoreGateway gateway;
   private final Engine engine;
@@ -45,7 +56,21 @@ public final class EraseChore implements Housekeeper.Chore {
 
   @Override
   public void run(Stop stopping) {
-    FirstFailure.forEach(visible.waitingForErasing(), view -> erase(view, stopping));
+    FirstFailure failure = new FirstFailure();
+    List<Integer> emptied = new ArrayList<>();
+    for (DestinationView view : visible.waitingForErasing()) {
+      failure.keep(() -> {
+        erase(view, stopping);
+        if (!stopping.isRequested() && view.counters().removed()) {
+          emptied.add(view.id());
+        }
+      });
+    }
+    emptied.stream()
+        .sorted()
+        .gather(Gatherers.windowFixed(BATCH_DESTINATIONS))
+        .forEach(ids -> failure.keep(() -> forget(ids)));
+    failure.rethrow();
   }
 
   private void erase(DestinationView view, Stop stopping) {
@@ -57,9 +82,6 @@ public final class EraseChore implements Housekeeper.Chore {
     }
     failure.keep(() -> eraseDelayed(view.id(), view.counters().schedule(), stopping));
     failure.rethrow();
-    if (!stopping.isRequested() && view.counters().removed()) {
-      forget(view.id());
-    }
   }
 
   /** Erases the purged messages of a lane. Skips unreadable records; the next run retries them. */
@@ -167,16 +189,41 @@ public final class EraseChore implements Housekeeper.Chore {
     return full.getAsBoolean();
   }
 
-  private void forget(int destinationId) {
-    List<Bytes> leftOver = new ArrayList<>();
-    for (KeyRange range : Keys.leftOvers(destinationId)) {
-      engine.scan(
-          range,
-          (key, value) -> {
-            leftOver.add(Bytes.wrap(key));
-            return true;
-          });
+  /** A seek steps over deleted keys, so the destinations share the seeks that find nothing. */
+  private void forget(List<Integer> ids) {
+    NavigableMap<Integer, List<Bytes>> leftOver = new TreeMap<>();
+    ids.forEach(id -> leftOver.put(id, new ArrayList<>()));
+    for (KeyFamily family : LEFT_OVER) {
+      for (Integer from = leftOver.firstKey(); from != null; ) {
+        from = collect(Keys.ofDestinations(family, from, leftOver.lastKey()), leftOver);
+      }
     }
-    gateway.tidy(new Intent.Forget(destinationId, leftOver));
+    List<Intent> steps = new ArrayList<>();
+    leftOver.forEach((id, keys) -> {
+      if (keys.isEmpty()) {
+        steps.add(new Intent.Forget(id, keys));
+      } else { // together they might exceed a transaction's size
+        gateway.tidy(new Intent.Forget(id, keys));
+      }
+    });
+    if (!steps.isEmpty()) {
+      gateway.execute(steps, CommitDurability.BUFFERED);
+    }
+  }
+
+  /** Stops at a key of another destination. Returns the id to continue with, or null. */
+  private Integer collect(KeyRange range, NavigableMap<Integer, List<Bytes>> leftOver) {
+    Integer[] next = new Integer[1];
+    engine.scan(
+        range,
+        (key, value) -> {
+          List<Bytes> keys = leftOver.get(Keys.idOf(key));
+          if (keys == null) {
+            next[0] = leftOver.higherKey(Keys.idOf(key));
+            return false;
+          }
+          return keys.add(Bytes.wrap(key));
+        });
+    return next[0];
   }
 }

@@ -514,13 +514,11 @@ public final class Keys {
     return ByteBuffer.wrap(key).getLong(9);
   }
 
-  /** Where keys of a destination may be left when its messages are gone. */
-  public static List<KeyRange> leftOvers(int destinationId) {
-    return List.of(
-        KeyRange.prefix(start(KeyFamily.REDELIVERY, 4).putInt(destinationId).array()),
-        KeyRange.prefix(start(KeyFamily.DEAD_LETTER, 4).putInt(destinationId).array()),
-        KeyRange.prefix(start(KeyFamily.SUBSCRIPTION, 4).putInt(destinationId).array()),
-        KeyRange.prefix(start(KeyFamily.SETTLED, 4).putInt(destinationId).array()));
+  /** The keys of a range of destinations, in a family whose keys begin with the destination. */
+  public static KeyRange ofDestinations(KeyFamily family, int firstId, int lastId) {
+    return KeyRange.closedOpen(
+        start(family, 4).putInt(firstId).array(),
+        KeyRange.prefix(start(family, 4).putInt(lastId).array()).end());
   }
 
   /** Every key of a family. */

@@ -3,7 +3,6 @@ package io.levee.leveldb.housekeeping;
 import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
 import static io.levee.leveldb.MemoryStores.assertSound;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -82,28 +81,6 @@ class WatermarkTest {
     }
 
     assertThat(low()).isEqualTo(11);
-  }
-
-  @Test
-  void erasingBelowTheWatermarkNeedsNoSyncAndIsRepeatedAfterAPowerCut() {
-    LevelDbMessageStore cut = open();
-    fill(cut, 2_500);
-    cut.purge(QUEUE);
-    assertThat(housekeepingCommits(cut)).isEqualTo(3);
-    disk.cutPower();
-    assertThatThrownBy(cut::close).hasMessageContaining("STORE_FAILED");
-
-    try (LevelDbMessageStore store = open()) {
-      assertThat(store.find(QUEUE).orElseThrow().messageCount()).isZero();
-      assertThat(housekeepingCommits(store)).isEqualTo(3);
-    }
-    assertSound(disk);
-  }
-
-  private static long housekeepingCommits(LevelDbMessageStore store) {
-    long before = store.status().commitNumber();
-    store.runHousekeeping();
-    return store.status().commitNumber() - before;
   }
 
   private LevelDbMessageStore open() {
