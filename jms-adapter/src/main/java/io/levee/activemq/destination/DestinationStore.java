@@ -202,7 +202,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
             storeDestination(),
             () -> {
               if (!removed) {
-                read(store -> store.remove(storeDestination()));
+                delayedWrites.startAll();
+                acks.removingAll(() -> inFlight.call(store -> store.remove(storeDestination())));
                 removed = true;
               }
               return null;
