@@ -57,6 +57,7 @@ public final class CommitLog implements AutoCloseable {
   private final long segmentBytes;
   private final SegmentPool pool;
   private final RecordWriter writer;
+  private final WriteBack writeBack = new WriteBack();
   private final SortedMap<Long, Long> sealedLengths;
   private final AtomicLong appendedBytes = new AtomicLong();
   private final Deque<PendingRecord> pending = new ArrayDeque<>();
@@ -209,6 +210,9 @@ public final class CommitLog implements AutoCloseable {
     fileBytes = Math.max(fileBytes, position.offset());
     unusedBytes = fileBytes - position.offset();
     appendedBytes.addAndGet(bytes);
+    if (!sync) {
+      writeBack.written(segment, position, bytes);
+    }
   }
 
   /** Keeps the next small syncs inside allocated blocks. */
@@ -236,6 +240,7 @@ public final class CommitLog implements AutoCloseable {
   /** Makes all appended records survive a power cut. */
   public void sync() throws IOException {
     confirmAll();
+    writeBack.finish();
     if (syncedOffset < position.offset()) {
       segment.sync();
       syncedOffset = position.offset();
