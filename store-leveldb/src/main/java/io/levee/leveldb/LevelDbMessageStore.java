@@ -181,7 +181,8 @@ public final class LevelDbMessageStore implements MessageStore {
             gateway,
             parts.image.takeContentId(),
             parts.options.chunkBytes(),
-            parts.options.maxBodyBytes()));
+            parts.options.maxBodyBytes(),
+            parts.options.maxTransactionBytes()));
   }
 
   @Override

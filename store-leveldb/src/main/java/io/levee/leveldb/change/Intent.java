@@ -591,7 +591,7 @@ public sealed interface Intent {
     }
   }
 
-  /** Write a piece of a streamed body. */
+  /** Write a piece of a streamed body: whole chunks, unless it is the last. */
   record WriteChunk(long contentId, int ordinal, Bytes bytes, int from, int length, boolean last)
       implements Growing {
 

@@ -97,14 +97,19 @@ final class ContentPlanner {
           "Cannot stream a body of at least %d bytes: the limit is %d bytes."
               .formatted(streamed.size() + intent.length(), draft.limits().maxBodyBytes()));
     }
-    draft.add(
-        new ChunkWritten(
-            intent.contentId(),
-            intent.ordinal(),
-            intent.bytes(),
-            intent.from(),
-            intent.length(),
-            intent.last()));
+    addChunks(intent, streamed.chunkBytes(), draft);
+  }
+
+  private static void addChunks(Intent.WriteChunk piece, int chunkBytes, Draft draft) {
+    int at = piece.from();
+    int end = at + piece.length();
+    int ordinal = piece.ordinal();
+    do {
+      int length = Math.min(chunkBytes, end - at);
+      boolean last = piece.last() && at + length == end;
+      draft.add(new ChunkWritten(piece.contentId(), ordinal++, piece.bytes(), at, length, last));
+      at += length;
+    } while (at < end);
     draft.outcome(Status.APPLIED, null);
   }
 
@@ -117,15 +122,11 @@ final class ContentPlanner {
     }
     Content content = intent.content();
     draft.add(new ContentOpened(content.contentId(), content.chunkBytes()));
-    int at = 0;
-    int ordinal = 0;
-    do {
-      int length = Math.min(content.chunkBytes(), intent.bytes().size() - at);
-      boolean last = at + length == content.size();
-      draft.add(new ChunkWritten(content.contentId(), ordinal++, intent.bytes(), at, length, last));
-      at += length;
-    } while (at < content.size());
-    draft.outcome(Status.APPLIED, null);
+    Bytes bytes = intent.bytes();
+    addChunks(
+        new Intent.WriteChunk(content.contentId(), 0, bytes, 0, bytes.size(), true),
+        content.chunkBytes(),
+        draft);
   }
 
   static void abandon(Intent.AbandonContent intent, Draft draft) {

@@ -14,9 +14,13 @@ import java.util.Objects;
 /** Streams a body into the store, with one chunk in memory at a time. */
 public final class StreamingContentWriter implements ContentWriter {
 
+  /** The most that one commit takes, because others wait for it. */
+  private static final int MAX_PIECE_BYTES = 1 << 20;
+
   private final StoreGateway gateway;
   private final long contentId;
   private final long maxBytes;
+  private final int pieceBytes;
   private byte[] chunk;
   private int filled;
   private int chunkCount;
@@ -25,10 +29,11 @@ public final class StreamingContentWriter implements ContentWriter {
   private boolean sending; // stays set after a failed write, which loses part of the body
 
   public StreamingContentWriter(
-      StoreGateway gateway, long contentId, int chunkBytes, long maxBytes) {
+      StoreGateway gateway, long contentId, int chunkBytes, long maxBytes, long maxCommitBytes) {
     this.gateway = gateway;
     this.contentId = contentId;
     this.maxBytes = maxBytes;
+    this.pieceBytes = Math.max(chunkBytes, (int) Math.min(MAX_PIECE_BYTES, maxCommitBytes / 2));
     this.chunk = new byte[chunkBytes];
     execute(new Intent.OpenContent(contentId, chunkBytes));
   }
@@ -44,7 +49,7 @@ public final class StreamingContentWriter implements ContentWriter {
     append(bytes, 0, bytes.size(), true);
   }
 
-  /** Whole chunks of an {@code immutable} source reach the log without a copy. */
+  /** Whole chunks of an {@code immutable} source reach the log without a copy, several at once. */
   private void append(Bytes source, int offset, int length, boolean immutable) {
     requireOpen();
     if (size + length > maxBytes) {
@@ -61,6 +66,7 @@ public final class StreamingContentWriter implements ContentWriter {
       }
       int part = Math.min(length - done, chunk.length - filled);
       if (immutable && part == chunk.length) {
+        part = Math.min(length - done, pieceBytes) / chunk.length * chunk.length;
         send(source, offset + done, part, false);
       } else {
         source.copyTo(offset + done, chunk, filled, part);
@@ -87,7 +93,7 @@ public final class StreamingContentWriter implements ContentWriter {
     sending = true;
     execute(new Intent.WriteChunk(contentId, chunkCount, source, from, length, last));
     sending = false;
-    chunkCount += length == 0 ? 0 : 1;
+    chunkCount += Math.ceilDiv(length, chunk.length);
   }
 
   @Override

@@ -195,7 +195,7 @@ public abstract class LargeBodyContract extends StoreContractCase {
   void aBodyIsStreamedFromSharedBytesAndFromAReusedArray() {
     int chunk = stream(Bytes.EMPTY, 1).chunkBytes();
     for (int first : new int[] {0, 1, chunk}) {
-      for (int shared : new int[] {chunk - 1, 2 * chunk, 2 * chunk + 1}) {
+      for (int shared : new int[] {chunk - 1, 2 * chunk, 2 * chunk + 1, 4 * chunk - 1}) {
         Bytes whole = bytes(first + shared);
         byte[] array = whole.toArray();
         try (ContentWriter writer = store.newContent()) {
