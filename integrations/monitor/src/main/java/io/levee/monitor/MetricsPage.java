@@ -36,6 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -52,8 +53,8 @@ final class MetricsPage {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final Function<NodeSample, Optional<MonitoredBroker>> brokerOf;
   private Optional<MonitoredBroker> broker = Optional.empty();
-  private final PauseMeters pauses =
-      new PauseMeters(() -> broker.flatMap(MonitoredBroker::pausedDestinations), Tags.empty());
+  private Optional<Set<String>> paused = Optional.empty();
+  private final PauseMeters pauses = new PauseMeters(() -> paused, Tags.empty());
   private Health health;
   private Backlogs backlogs;
   private boolean replicated;
@@ -134,6 +135,7 @@ final class MetricsPage {
     broker = brokerOf.apply(health.node());
     backlogs = currentBacklogs;
     sampleQuotas();
+    paused = broker.flatMap(MonitoredBroker::pausedDestinations); // once, so that a page agrees
     pauses.refresh();
     if (!replicated && health.node().status().isPresent()) {
       new ReplicaMeters(() -> health.node().status(), Tags.empty()).bindTo(registry);
