@@ -167,11 +167,6 @@ public final class AckPath {
     dropped.write();
   }
 
-  /** As {@link DroppedMessages#removingAll}. */
-  void removingAll(DestinationStore.Write removal) throws IOException {
-    dropped.removingAll(removal);
-  }
-
   /** Submits the removals that are still waiting, because a send may bring their message back. */
   void writeDeferred() {
     dropped.write();

@@ -202,8 +202,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
             storeDestination(),
             () -> {
               if (!removed) {
-                delayedWrites.startAll();
-                acks.removingAll(() -> inFlight.call(store -> store.remove(storeDestination())));
+                read(store -> store.remove(storeDestination()));
                 removed = true;
               }
               return null;

@@ -98,23 +98,6 @@ final class DroppedMessages {
     }
   }
 
-  /**
-   * Runs the removal of the destination, which the broker has just purged. It takes the place of
-   * the batch, unless that has dead letters.
-   */
-  void removingAll(DestinationStore.Write removal) throws IOException {
-    synchronized (this) {
-      if (gathered.stream().anyMatch(DeadLetterSends.class::isInstance)) {
-        writeIfPossible();
-      }
-    }
-    removal.run();
-    synchronized (this) {
-      gathered.removeIf(each -> !(each instanceof DeadLetterSends));
-      any = !gathered.isEmpty();
-    }
-  }
-
   private synchronized void writeIfPossible() {
     try {
       if (any) {
