@@ -57,7 +57,7 @@ public final class CommitLog implements AutoCloseable {
   private final long segmentBytes;
   private final SegmentPool pool;
   private final RecordWriter writer;
-  private final WriteBack writeBack = new WriteBack();
+  private final BackgroundSync backgroundSync = new BackgroundSync();
   private final SortedMap<Long, Long> sealedLengths;
   private final AtomicLong appendedBytes = new AtomicLong();
   private final Deque<PendingRecord> pending = new ArrayDeque<>();
@@ -211,7 +211,7 @@ public final class CommitLog implements AutoCloseable {
     unusedBytes = fileBytes - position.offset();
     appendedBytes.addAndGet(bytes);
     if (!sync) {
-      writeBack.written(segment, position, bytes);
+      backgroundSync.written(segment, position, bytes);
     }
   }
 
@@ -240,7 +240,7 @@ public final class CommitLog implements AutoCloseable {
   /** Makes all appended records survive a power cut. */
   public void sync() throws IOException {
     confirmAll();
-    writeBack.finish();
+    backgroundSync.finish();
     if (syncedOffset < position.offset()) {
       segment.sync();
       syncedOffset = position.offset();

@@ -1,7 +1,7 @@
 package io.levee.leveldb.engine.log;
 
-import static io.levee.leveldb.engine.log.WriteBack.INTERVAL_BYTES;
-import static io.levee.leveldb.engine.log.WriteBack.MIN_RECORD_BYTES;
+import static io.levee.leveldb.engine.log.BackgroundSync.INTERVAL_BYTES;
+import static io.levee.leveldb.engine.log.BackgroundSync.MIN_RECORD_BYTES;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The file is closed, so that each sync fails and thereby shows. */
-final class WriteBackTest {
+final class BackgroundSyncTest {
 
   private static final LogPosition END = new LogPosition(1, 0, 1);
 
-  private final WriteBack writeBack = new WriteBack();
+  private final BackgroundSync backgroundSync = new BackgroundSync();
   private PositionalFile file;
 
   @BeforeEach
@@ -33,37 +33,37 @@ final class WriteBackTest {
 
   @Test
   void aFailureFailsEveryLaterSync() throws IOException {
-    writeBack.written(file, END, INTERVAL_BYTES);
+    backgroundSync.written(file, END, INTERVAL_BYTES);
 
-    assertThatThrownBy(writeBack::finish).isInstanceOf(ClosedChannelException.class);
-    assertThatThrownBy(writeBack::finish).isInstanceOf(ClosedChannelException.class);
+    assertThatThrownBy(backgroundSync::finish).isInstanceOf(ClosedChannelException.class);
+    assertThatThrownBy(backgroundSync::finish).isInstanceOf(ClosedChannelException.class);
   }
 
   @Test
   void itRunsWithoutACallerAndItsFailureFailsALaterWrite() throws IOException {
-    writeBack.written(file, END, INTERVAL_BYTES);
+    backgroundSync.written(file, END, INTERVAL_BYTES);
 
     await()
         .until(() ->
-            catchThrowable(() -> writeBack.written(file, END, 1))
+            catchThrowable(() -> backgroundSync.written(file, END, 1))
                 instanceof ClosedChannelException);
   }
 
   @Test
   void smallRecordsStartNone() throws IOException {
     for (int i = 0; i < 100; i++) {
-      writeBack.written(file, END, MIN_RECORD_BYTES - 1);
+      backgroundSync.written(file, END, MIN_RECORD_BYTES - 1);
     }
 
-    assertThatCode(writeBack::finish).doesNotThrowAnyException();
+    assertThatCode(backgroundSync::finish).doesNotThrowAnyException();
   }
 
   @Test
   void recordsThatWereSyncedDoNotCount() throws IOException {
-    writeBack.written(file, END, INTERVAL_BYTES - 1);
-    writeBack.finish();
-    writeBack.written(file, END, INTERVAL_BYTES - 1);
+    backgroundSync.written(file, END, INTERVAL_BYTES - 1);
+    backgroundSync.finish();
+    backgroundSync.written(file, END, INTERVAL_BYTES - 1);
 
-    assertThatCode(writeBack::finish).doesNotThrowAnyException();
+    assertThatCode(backgroundSync::finish).doesNotThrowAnyException();
   }
 }

@@ -11,12 +11,12 @@ import org.slf4j.LoggerFactory;
  * Syncs in the background while the chunks of a large body arrive, so that little is left for the
  * next commit's own sync. It confirms nothing. Used under the log's lock.
  */
-final class WriteBack {
+final class BackgroundSync {
 
   static final int MIN_RECORD_BYTES = 64 << 10;
   static final int INTERVAL_BYTES = 2 << 20;
 
-  private static final Logger LOG = LoggerFactory.getLogger(WriteBack.class);
+  private static final Logger LOG = LoggerFactory.getLogger(BackgroundSync.class);
 
   private PendingRecord sync; // null if none is outstanding
   private Thread thread;
@@ -31,7 +31,7 @@ final class WriteBack {
     if (sync == null && waitingBytes >= INTERVAL_BYTES) {
       waitingBytes = 0;
       PendingRecord started = new PendingRecord(end, Optional.of(segment), List.of());
-      thread = Thread.ofVirtual().name("levee-write-back").start(() -> run(started));
+      thread = Thread.ofVirtual().name("levee-background-sync").start(() -> run(started));
       sync = started;
     }
   }
