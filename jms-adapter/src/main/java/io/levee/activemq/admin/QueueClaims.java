@@ -1,5 +1,7 @@
 package io.levee.activemq.admin;
 
+import static java.util.stream.Collectors.partitioningBy;
+
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
@@ -41,6 +43,9 @@ final class QueueClaims {
 
   /** The queue's own reference to each message, or null if it was not paged in. */
   private final Map<MessageId, QueueMessageReference> claims = new HashMap<>();
+
+  /** The claimed messages that waited in the page, with true for a closed consumer's. */
+  private final Map<MessageId, Boolean> fromPage = new HashMap<>();
 
   QueueClaims(Queue queue, QueueStoreAdapter store) {
     this.queue = queue;
@@ -88,14 +93,18 @@ final class QueueClaims {
     for (MessageId id : List.copyOf(wanted.keySet())) {
       if (pagedIn.get(id) instanceof QueueMessageReference reference) {
         wanted.remove(id);
-        if (!reference.isAcked()
-            && !reference.isDropped()
-            && CursorMembers.undispatched(queue).remove(reference) != null) {
+        boolean redelivery = PrivateMembers.redeliveries(page()).contains(reference);
+        if (!reference.isAcked() && !reference.isDropped() && page().remove(reference) != null) {
           pagedIn.remove(reference);
           claims.put(id, reference);
+          fromPage.put(id, redelivery);
         }
       }
     }
+  }
+
+  private QueueDispatchPendingList page() {
+    return (QueueDispatchPendingList) CursorMembers.undispatched(queue);
   }
 
   private void takeFrom(PendingMessageCursor part, Map<MessageId, Message> wanted) {
@@ -157,6 +166,7 @@ final class QueueClaims {
   /** Ends the claim on a message that the store no longer has. */
   void removed(Message message) {
     QueueMessageReference reference = claims.remove(message.getMessageId());
+    fromPage.remove(message.getMessageId());
     if (reference == null) {
       store.endClaim(position(message), false);
     }
@@ -206,7 +216,7 @@ final class QueueClaims {
     }
     countRemoval();
     locked(() -> {
-      CursorMembers.undispatched(queue).remove(reference); // its consumer may have closed
+      page().remove(reference); // its consumer may have closed
       locked(
           CursorMembers.pagedInLock(queue), () -> CursorMembers.pagedIn(queue).remove(reference));
       cursor.rollback(message.getMessageId());
@@ -243,7 +253,7 @@ final class QueueClaims {
     queue.wakeup();
   }
 
-  /** Puts each stored message where it was: among those that wait, or among the cursor's. */
+  /** Puts each stored message where it was: among the redeliveries, in the page or the cursor. */
   private void putBack(List<QueueMessageReference> references) {
     List<MessageReference> back = new ArrayList<>(references);
     back.removeIf(MessageReference::isDropped);
@@ -255,22 +265,34 @@ final class QueueClaims {
         PendingList buffered = PrivateMembers.buffered(paging);
         long head = firstSequence(buffered.values());
         Predicate<MessageReference> later =
-            each -> each.isPersistent() && JmsMessages.sequence(each) > head;
+            each ->
+                !fromPage.containsKey(each.getMessageId())
+                    && each.isPersistent()
+                    && JmsMessages.sequence(each) > head;
         List<Message> cached =
             back.stream().filter(later).map(MessageReference::getMessage).toList();
         back.removeIf(later);
-        insert(cached, buffered, _ -> true);
+        withLater(cached, buffered, _ -> true).forEach(buffered::addMessageLast);
         CursorMembers.shrink(paging, -cached.size());
       }
       recount();
     }
     back.forEach(CursorMembers.pagedIn(queue)::addMessageLast);
-    QueueDispatchPendingList page = (QueueDispatchPendingList) CursorMembers.undispatched(queue);
-    insert(back, page, each -> !PrivateMembers.redeliveries(page).contains(each));
+    PendingList redeliveries = PrivateMembers.redeliveries(page());
+    Map<Boolean, List<MessageReference>> isRedelivery =
+        back.stream()
+            .collect(partitioningBy(each -> fromPage.getOrDefault(each.getMessageId(), false)));
+    page().addForRedelivery(withLater(isRedelivery.get(true), redeliveries, _ -> true), false);
+    withLater(isRedelivery.get(false), page(), each -> !redeliveries.contains(each))
+        .forEach(page()::addMessageLast);
+    references.forEach(each -> fromPage.remove(each.getMessageId()));
   }
 
-  /** A list can only append, so its later messages that are {@code movable} are added again. */
-  private static void insert(
+  /**
+   * A list can only append. So this removes its later messages that are {@code movable}, and
+   * returns them in order with {@code messages}.
+   */
+  private static List<MessageReference> withLater(
       List<? extends MessageReference> messages,
       PendingList list,
       Predicate<MessageReference> movable) {
@@ -281,8 +303,7 @@ final class QueueClaims {
             .filter(movable)
             .toList();
     later.forEach(list::remove);
-    JmsMessages.inStoreOrder(Stream.concat(later.stream(), messages.stream()))
-        .forEach(list::addMessageLast);
+    return JmsMessages.inStoreOrder(Stream.concat(later.stream(), messages.stream()));
   }
 
   private static long firstSequence(Collection<? extends MessageReference> messages) {

@@ -5,6 +5,7 @@ import static io.levee.BrokerSetups.setVirtual;
 import static io.levee.Jms.intsOf;
 import static io.levee.Jms.receiveMessages;
 import static io.levee.system.Setups.defaultPolicy;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -86,6 +87,7 @@ final class JmxOperationsTest extends FaultCase {
   private final List<String> ids = new ArrayList<>();
   private Backlog backlog;
   private boolean lookahead = true;
+  private int urgent = -1;
   private volatile int refused = -1;
   private volatile int discarded = -1;
 
@@ -162,7 +164,6 @@ final class JmxOperationsTest extends FaultCase {
     assertNothingIsLeft();
   }
 
-  /** The target is removed before the commit, when the queue has already given the matches up. */
   @ParameterizedTest
   @EnumSource(names = {"CACHED", "PARTLY_CACHED", "STORED"})
   void aMoveThatFailsAtItsCommitKeepsTheOrder(Backlog kind) throws Exception {
@@ -172,19 +173,56 @@ final class JmxOperationsTest extends FaultCase {
     region.browse();
 
     for (int first : new int[] {2, 100, 800}) {
-      beforeSend.put(
-          first + 4,
-          () -> {
-            broker.getAdminView().removeQueue("target");
-            return null;
-          });
-      String selector = "n = %d OR n = %d OR n = %d".formatted(first, first + 2, first + 4);
-      assertThatThrownBy(() -> queue.moveMatchingMessagesTo(selector, "target"))
-          .hasStackTraceContaining("was removed");
+      failToMove(queue, first, first + 2, first + 4);
     }
 
     assertDelivers(QUEUE, n -> true);
     assertNothingIsLeft();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CACHED", "STORED"})
+  void aFailedMoveKeepsTheOrderOfAClosedConsumersMessages(Backlog kind) throws Exception {
+    QueueViewMBean queue = fill(kind);
+    inSession(session -> {
+      var _ =
+          session.createConsumer(
+              new ActiveMQQueue(QUEUE.getQueueName() + "?consumer.prefetchSize=50"));
+      await().until(() -> queue.getInFlightCount() == 50);
+    });
+    await().until(() -> queue.getConsumerCount() == 0);
+
+    failToMove(queue, 2, 30, 52);
+
+    assertDelivers(QUEUE, n -> true);
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aFailedMoveKeepsAnUrgentMessageFirst() throws Exception {
+    urgent = COUNT - 1;
+    QueueViewMBean queue = fill(Backlog.CACHED);
+    Queue region = (Queue) broker.getDestination(QUEUE);
+    region.setMaxBrowsePageSize(100); // more than a page, so the next dispatch reads nothing
+    region.browse();
+
+    failToMove(queue, urgent, 1);
+
+    assertThat(receive(QUEUE, COUNT)).startsWith(urgent, 0, 1);
+    assertNothingIsLeft();
+  }
+
+  /** The target is removed before the commit, when the queue has already given the matches up. */
+  private void failToMove(QueueViewMBean queue, int... numbers) {
+    beforeSend.put(
+        numbers[numbers.length - 1],
+        () -> {
+          broker.getAdminView().removeQueue("target");
+          return null;
+        });
+    String selector = IntStream.of(numbers).mapToObj(n -> "n = " + n).collect(joining(" OR "));
+    assertThatThrownBy(() -> queue.moveMatchingMessagesTo(selector, "target"))
+        .hasStackTraceContaining("was removed");
   }
 
   @ParameterizedTest
@@ -470,7 +508,10 @@ final class JmxOperationsTest extends FaultCase {
               default -> true;
             };
         producer.send(
-            message, persistent ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT, 4, 0);
+            message,
+            persistent ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT,
+            n == urgent ? 9 : 4,
+            0);
         ids.add(message.getJMSMessageID());
         if (n % 10 == 9) {
           session.commit();
@@ -493,6 +534,7 @@ final class JmxOperationsTest extends FaultCase {
     PolicyEntry policy = defaultPolicy(broker);
     policy.setExpireMessagesPeriod(0);
     policy.setMaxPageSize(20);
+    policy.setPrioritizedMessages(urgent >= 0);
     if (backlog == Backlog.VM_CURSOR) {
       policy.setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy());
     } else if (backlog == Backlog.FILE_CURSOR) {
