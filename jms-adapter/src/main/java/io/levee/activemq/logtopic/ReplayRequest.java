@@ -2,7 +2,9 @@ package io.levee.activemq.logtopic;
 
 import io.levee.store.topic.Seek;
 import jakarta.jms.InvalidSelectorException;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.activemq.command.ConsumerInfo;
@@ -17,22 +19,35 @@ import org.apache.activemq.command.ConsumerInfo;
  */
 record ReplayRequest(Seek from, String selector) {
 
-  private static final Pattern CONDITION =
-      Pattern.compile("\\blevee_from\\s*=\\s*'([^']+)'", Pattern.CASE_INSENSITIVE);
+  /** A string literal, or the name with its value if it has one. */
+  private static final Pattern TOKEN =
+      Pattern.compile(
+          "'[^']*'|(?<![\\w$])(levee_from)(?![\\w$])(?:\\s*=\\s*'([^']*)')?",
+          Pattern.CASE_INSENSITIVE);
+
   private static final Pattern NUMBERED = Pattern.compile("(position|time):(\\d{1,18})");
   private static final String ALWAYS = "(1 = 1)";
 
   /** What {@code consumer} asks for; empty when it wants what comes, as consumers do. */
   static Optional<ReplayRequest> of(ConsumerInfo consumer) throws InvalidSelectorException {
     String selector = consumer.getSelector();
-    Matcher condition = CONDITION.matcher(selector == null ? "" : selector);
-    if (condition.find()) {
-      String rest = condition.replaceFirst(ALWAYS);
-      return Optional.of(
-          new ReplayRequest(
-              parseStart(condition.group(1)), rest.strip().equals(ALWAYS) ? null : rest));
+    List<MatchResult> uses =
+        selector == null
+            ? List.of()
+            : TOKEN.matcher(selector).results().filter(token -> token.group(1) != null).toList();
+    if (uses.isEmpty()) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    MatchResult condition = uses.getFirst();
+    if (uses.size() > 1 || condition.group(2) == null) { // no message would ever match
+      throw new InvalidSelectorException(
+          "levee_from must stand once in a selector, as in levee_from = 'position:17'.");
+    }
+    String rest =
+        selector.substring(0, condition.start()) + ALWAYS + selector.substring(condition.end());
+    return Optional.of(
+        new ReplayRequest(
+            parseStart(condition.group(2)), rest.strip().equals(ALWAYS) ? null : rest));
   }
 
   private static Seek parseStart(String text) throws InvalidSelectorException {

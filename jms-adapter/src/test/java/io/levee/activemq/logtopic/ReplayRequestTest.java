@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import jakarta.jms.InvalidSelectorException;
 import org.apache.activemq.command.ConsumerInfo;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a selector asks for, and what is left of it. */
 final class ReplayRequestTest {
@@ -36,6 +38,22 @@ final class ReplayRequestTest {
   void aSelectorWithoutItAsksForNothing() throws Exception {
     assertThat(asked(null)).isEqualTo("nothing");
     assertThat(asked("price > 5 AND note = 'levee_from'")).isEqualTo("nothing");
+    assertThat(asked("note = 'it''s levee_from = ' AND kind = 'end'")).isEqualTo("nothing");
+    assertThat(asked("my_levee_from = 'end' OR levee_from2 = 'end'")).isEqualTo("nothing");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "levee_from = 17",
+        "levee_from = beginning",
+        "levee_from >= 'position:17'",
+        "levee_from = 'position:3' AND levee_from = 'time:17'"
+      })
+  void aConditionThatCouldNeverMatchIsRefused(String selector) {
+    assertThatThrownBy(() -> asked(selector))
+        .isInstanceOf(InvalidSelectorException.class)
+        .hasMessageContaining("must stand once");
   }
 
   @Test
