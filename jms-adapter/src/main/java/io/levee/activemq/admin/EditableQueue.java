@@ -4,6 +4,7 @@ import io.levee.activemq.admin.EditTransaction.Route;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.limit.BudgetedQueue;
+import io.levee.activemq.lookahead.GroupOwners;
 import io.levee.activemq.lookahead.Lookahead;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.leveldb.edit.Subject;
@@ -27,6 +28,7 @@ import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
+import org.apache.activemq.broker.region.group.MessageGroupMapFactory;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
@@ -65,6 +67,11 @@ final class EditableQueue extends BudgetedQueue {
         super.pageInMessages(force, pageSize);
       }
     }
+  }
+
+  @Override
+  public MessageGroupMapFactory getMessageGroupMapFactory() {
+    return GroupOwners.inPlaceOf(super.getMessageGroupMapFactory(), this);
   }
 
   @Override
