@@ -31,7 +31,8 @@ final class BackgroundSync {
     if (sync == null && waitingBytes >= INTERVAL_BYTES) {
       waitingBytes = 0;
       PendingRecord started = new PendingRecord(end, Optional.of(segment), List.of());
-      thread = Thread.ofVirtual().name("levee-background-sync").start(() -> run(started));
+      // A sync of this channel would hold a virtual thread's carrier.
+      thread = Thread.ofPlatform().daemon().name("levee-background-sync").start(() -> run(started));
       sync = started;
     }
   }
