@@ -22,6 +22,7 @@ import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Position;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -57,8 +58,17 @@ public final class EraseChore implements Housekeeper.Chore {
   @Override
   public void run(Stop stopping) {
     FirstFailure failure = new FirstFailure();
+    visible.waitingForErasing().stream()
+        .sorted(Comparator.comparingInt(DestinationView::id))
+        .gather(Gatherers.windowFixed(BATCH_DESTINATIONS))
+        .forEach(views -> failure.keep(() -> eraseAndForget(views, stopping)));
+    failure.rethrow();
+  }
+
+  private void eraseAndForget(List<DestinationView> views, Stop stopping) {
+    FirstFailure failure = new FirstFailure();
     List<Integer> emptied = new ArrayList<>();
-    for (DestinationView view : visible.waitingForErasing()) {
+    for (DestinationView view : views) {
       failure.keep(() -> {
         erase(view, stopping);
         if (!stopping.isRequested() && view.counters().removed()) {
@@ -66,10 +76,9 @@ public final class EraseChore implements Housekeeper.Chore {
         }
       });
     }
-    emptied.stream()
-        .sorted()
-        .gather(Gatherers.windowFixed(BATCH_DESTINATIONS))
-        .forEach(ids -> failure.keep(() -> forget(ids)));
+    if (!emptied.isEmpty()) {
+      failure.keep(() -> forget(emptied));
+    }
     failure.rethrow();
   }
 
