@@ -1,6 +1,7 @@
 package io.levee.perf;
 
 import java.io.IOException;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParseResult;
@@ -37,6 +38,14 @@ final class Main {
   /** The exit status of a failed command, as in the rest of {@code levee}. */
   static final int FAILED = 3;
 
+  /** What to use for a subcommand that Levee 1 had. */
+  private static final Map<String, String> REPLACEMENTS =
+      Map.of(
+          "compare", "levee perf run --baseline",
+          "baseline", "levee perf run --baseline",
+          "xa-crashes", "scripts/campaign xa-crashes",
+          "broker-restarts", "scripts/campaign broker-restarts");
+
   private Main() {}
 
   /** Exits with 0 if all required bounds are met, and otherwise with {@link Scenario#NOT_HELD}. */
@@ -45,6 +54,12 @@ final class Main {
   }
 
   static int run(String... arguments) {
+    if (arguments.length > 0 && REPLACEMENTS.containsKey(arguments[0])) {
+      System.err.printf(
+          "levee perf: There is no '%s'. Use '%s'.%n",
+          arguments[0], REPLACEMENTS.get(arguments[0]));
+      return CommandLine.ExitCode.USAGE;
+    }
     return new CommandLine(new Main())
         .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true)

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.testkit.process.Launcher;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +24,25 @@ final class MonitorAddressTest {
 
     assertThatThrownBy(adapter::start).hasMessageContaining("file");
     assertThat(Http.isFree(http.port())).isTrue();
+  }
+
+  static final class Start {
+    static void main(String[] arguments) throws Exception {
+      LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
+      adapter.setDirectory(Path.of(arguments[0]).toFile());
+      adapter.setMonitorAddress(arguments[1]);
+      adapter.start();
+      adapter.stop();
+    }
+  }
+
+  @Test
+  void trimmedRuntimeIsToldWhichModuleToAdd(@TempDir Path directory) throws Exception {
+    Launcher broker =
+        Launcher.testJvm(List.of("--limit-modules=java.se"), Start.class)
+            .arguments(directory.toString(), String.valueOf(Http.onFreePort().port()));
+
+    assertThatThrownBy(broker::run).hasMessageContaining("needs the module jdk.httpserver");
   }
 
   @ParameterizedTest

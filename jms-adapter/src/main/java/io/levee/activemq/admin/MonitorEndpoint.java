@@ -62,6 +62,11 @@ public final class MonitorEndpoint {
   }
 
   private static MonitorServer listen(MonitorAddress address) throws IOException {
+    if (ModuleLayer.boot().findModule("jdk.httpserver").isEmpty()) {
+      throw new IOException(
+          "monitorAddress needs the module jdk.httpserver, which the Java runtime in %s lacks. Add it to the runtime, as with jlink --add-modules."
+              .formatted(System.getProperty("java.home")));
+    }
     MonitorServer.Factory factory =
         ServiceLoader.load(MonitorServer.Factory.class, MonitorServer.class.getClassLoader())
             .findFirst()

@@ -107,7 +107,9 @@ record HealthRegistrar(BeanFactory beans, Environment environment, ClassLoader l
         return new Report("DOWN", details);
       }
       if (status.usableDiskBytes() <= status.reserveBytes()) {
-        details.put("reason", "Free disk space is down to levee.disk-reserve, so enqueuing fails.");
+        details.put(
+            "reason",
+            "Free disk space is down to levee.disk-reserve, so this instance's store takes no job. Free some space.");
         return new Report("OUT_OF_SERVICE", details);
       }
       return new Report("UP", details);

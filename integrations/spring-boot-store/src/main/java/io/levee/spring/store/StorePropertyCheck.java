@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
+import javax.sql.XADataSource;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -83,7 +85,10 @@ final class StorePropertyCheck implements BeanFactoryPostProcessor {
               + " Correct or remove each name; Levee's spring-service.md lists the properties. Give"
               + " the application's own settings another prefix.");
     }
-    refuseUnreadXaProperties(beans, environment);
+    if (new OptionalTypes(beans).find("org.springframework.jdbc.core.JdbcTemplate").isPresent()) {
+      refuseUnreadXaProperties(beans, environment);
+      refuseLoneXaDataSource(beans);
+    }
   }
 
   private static PropertyNames names() {
@@ -111,12 +116,9 @@ final class StorePropertyCheck implements BeanFactoryPostProcessor {
             .orElse(Map.of())
             .keySet();
     if (!names.isEmpty()
-        && types.find("org.springframework.jdbc.core.JdbcTemplate").isPresent()
         && XA_TYPES.stream()
             .flatMap(name -> types.find(name).stream())
-            .allMatch(type ->
-                BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false).length
-                    == 0)) {
+            .allMatch(type -> namesOf(type, beans).isEmpty())) {
       throw new IllegalStateException(
           ("The spring.datasource.xa properties %s have no effect, because the application does not"
                   + " use XA. Put the database's address into spring.datasource.url, move the"
@@ -124,6 +126,22 @@ final class StorePropertyCheck implements BeanFactoryPostProcessor {
                   + " under the driver's own names, and remove the rest.")
               .formatted(PlainText.of(names.toString())));
     }
+  }
+
+  /** Such a bean switches Spring Boot's pool off, so the jobs would not be in the database. */
+  private static void refuseLoneXaDataSource(ConfigurableListableBeanFactory beans) {
+    List<String> names = namesOf(XADataSource.class, beans);
+    if (!names.isEmpty() && namesOf(DataSource.class, beans).isEmpty()) {
+      throw new IllegalStateException(
+          ("The application has the XADataSource bean %s but no DataSource, and a job is a row in a"
+                  + " plain transaction. Replace that bean by a DataSource, or remove it and set"
+                  + " spring.datasource.url.")
+              .formatted(PlainText.of(names.toString())));
+    }
+  }
+
+  private static List<String> namesOf(Class<?> type, ConfigurableListableBeanFactory beans) {
+    return List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false));
   }
 
   private static Stream<Source> sources(PropertySource<?> source) {

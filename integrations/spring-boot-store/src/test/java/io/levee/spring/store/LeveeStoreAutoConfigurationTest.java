@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.xa.PGXADataSource;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -115,6 +116,15 @@ final class LeveeStoreAutoConfigurationTest {
   private static void assertRunsAJob(ApplicationContext context) {
     context.getBean(QueueTemplate.class).enqueue("numbers", 7L);
     soon().until(() -> context.getBean(Numbers.class).received.contains(7L));
+  }
+
+  @Test
+  void anXaDataSourceIsRefusedUnlessThereIsADataSourceToo() {
+    ApplicationContextRunner xa = withDatabase().withBean("shop", PGXADataSource.class);
+
+    assertRefused(xa, "[shop] but no DataSource");
+    xa.withBean(DataSource.class, () -> new DriverManagerDataSource(url))
+        .run(LeveeStoreAutoConfigurationTest::assertRunsAJob);
   }
 
   @ParameterizedTest
