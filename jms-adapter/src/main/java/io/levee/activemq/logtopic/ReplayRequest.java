@@ -19,10 +19,10 @@ import org.apache.activemq.command.ConsumerInfo;
  */
 record ReplayRequest(Seek from, String selector) {
 
-  /** A string literal, or the name with its value if it has one. */
+  /** A string literal, a comment, or the name with its value if it has one. */
   private static final Pattern TOKEN =
       Pattern.compile(
-          "'[^']*'|(?<![\\w$])(levee_from)(?![\\w$])(?:\\s*=\\s*'([^']*)')?",
+          "'[^']*'|/\\*(?s:.*?)(?:\\*/|$)|--.*|(?<![\\w$])(levee_from)(?![\\w$])(?:\\s*=\\s*'([^']*)')?",
           Pattern.CASE_INSENSITIVE);
 
   private static final Pattern NUMBERED = Pattern.compile("(position|time):(\\d{1,18})");

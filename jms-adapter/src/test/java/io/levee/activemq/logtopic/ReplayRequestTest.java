@@ -35,6 +35,12 @@ final class ReplayRequestTest {
   }
 
   @Test
+  void commentsAreSkipped() throws Exception {
+    assertThat(asked("/* don't skip */ levee_from = 'end' -- see levee_from"))
+        .endsWith(" /* don't skip */ (1 = 1) -- see levee_from");
+  }
+
+  @Test
   void aSelectorWithoutItAsksForNothing() throws Exception {
     assertThat(asked(null)).isEqualTo("nothing");
     assertThat(asked("price > 5 AND note = 'levee_from'")).isEqualTo("nothing");
