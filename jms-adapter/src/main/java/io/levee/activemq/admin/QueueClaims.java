@@ -8,7 +8,6 @@ import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.store.Position;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -263,12 +262,12 @@ final class QueueClaims {
     if (cursor instanceof AbstractStoreCursor paging) {
       synchronized (paging) {
         PendingList buffered = PrivateMembers.buffered(paging);
-        long head = firstSequence(buffered.values());
+        Optional<MessageReference> head = buffered.values().stream().min(this::inDispatchOrder);
         Predicate<MessageReference> later =
             each ->
                 !fromPage.containsKey(each.getMessageId())
                     && each.isPersistent()
-                    && JmsMessages.sequence(each) > head;
+                    && head.filter(first -> inDispatchOrder(first, each) < 0).isPresent();
         List<Message> cached =
             back.stream().filter(later).map(MessageReference::getMessage).toList();
         back.removeIf(later);
@@ -277,7 +276,8 @@ final class QueueClaims {
       }
       recount();
     }
-    back.forEach(CursorMembers.pagedIn(queue)::addMessageLast);
+    PendingList pagedIn = CursorMembers.pagedIn(queue); // a browse or move follows its order
+    withLater(back, pagedIn, _ -> true).forEach(pagedIn::addMessageLast);
     PendingList redeliveries = PrivateMembers.redeliveries(page());
     Map<Boolean, List<MessageReference>> isRedelivery =
         back.stream()
@@ -296,7 +296,7 @@ final class QueueClaims {
       List<? extends MessageReference> messages,
       PendingList list,
       Predicate<MessageReference> movable) {
-    long first = firstSequence(messages);
+    long first = messages.stream().mapToLong(JmsMessages::sequence).min().orElse(Long.MAX_VALUE);
     List<MessageReference> later =
         list.values().stream()
             .filter(each -> JmsMessages.sequence(each) > first)
@@ -306,8 +306,11 @@ final class QueueClaims {
     return JmsMessages.inStoreOrder(Stream.concat(later.stream(), messages.stream()));
   }
 
-  private static long firstSequence(Collection<? extends MessageReference> messages) {
-    return messages.stream().mapToLong(JmsMessages::sequence).min().orElse(Long.MAX_VALUE);
+  private int inDispatchOrder(MessageReference one, MessageReference other) {
+    int byPriority = Byte.compare(other.getMessage().getPriority(), one.getMessage().getPriority());
+    return byPriority != 0 && queue.isPrioritizedMessages()
+        ? byPriority
+        : Long.compare(JmsMessages.sequence(one), JmsMessages.sequence(other));
   }
 
   private void locked(Runnable step) {

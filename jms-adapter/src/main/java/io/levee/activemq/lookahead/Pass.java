@@ -36,7 +36,7 @@ final class Pass {
   /** The queue's other consumers wait during a read. */
   private static final long READ_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** ActiveMQ forgets a group's owner after 1,024 other groups, unless a pass looks it up. */
+  /** An idle group's owner is forgotten after 1,024 other groups, unless a pass looks it up. */
   private static final int READ_DISPATCHES = 128;
 
   /** A demand within this many messages of the end does not wait for one that is far from it. */

@@ -87,7 +87,7 @@ final class JmxOperationsTest extends FaultCase {
   private final List<String> ids = new ArrayList<>();
   private Backlog backlog;
   private boolean lookahead = true;
-  private int urgent = -1;
+  private IntPredicate urgent = _ -> false;
   private volatile int refused = -1;
   private volatile int discarded = -1;
 
@@ -200,16 +200,42 @@ final class JmxOperationsTest extends FaultCase {
 
   @Test
   void aFailedMoveKeepsAnUrgentMessageFirst() throws Exception {
-    urgent = COUNT - 1;
+    urgent = n -> n == COUNT - 1;
+
+    failToMove(fillAndPageIn(), COUNT - 1, 1);
+
+    assertThat(receive(QUEUE, COUNT)).startsWith(COUNT - 1, 0, 1);
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aFailedMoveLetsNoMessageOvertakeUrgentOnes() throws Exception {
+    urgent = n -> n > 2;
+
+    failToMove(fillAndPageIn(), 0, 1);
+
+    assertThat(receive(QUEUE, COUNT)).endsWith(0, 1, 2);
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aMoveAfterAFailedOneKeepsTheOrder() throws Exception {
+    QueueViewMBean queue = fillAndPageIn();
+    failToMove(queue, 2, 4);
+
+    assertThat(queue.moveMatchingMessagesTo("", "target")).isEqualTo(COUNT);
+
+    assertDelivers(TARGET, n -> true);
+    assertNothingIsLeft();
+  }
+
+  /** Pages in more than a page, so that the next dispatch reads nothing. */
+  private QueueViewMBean fillAndPageIn() throws Exception {
     QueueViewMBean queue = fill(Backlog.CACHED);
     Queue region = (Queue) broker.getDestination(QUEUE);
-    region.setMaxBrowsePageSize(100); // more than a page, so the next dispatch reads nothing
+    region.setMaxBrowsePageSize(100);
     region.browse();
-
-    failToMove(queue, urgent, 1);
-
-    assertThat(receive(QUEUE, COUNT)).startsWith(urgent, 0, 1);
-    assertNothingIsLeft();
+    return queue;
   }
 
   /** The target is removed before the commit, when the queue has already given the matches up. */
@@ -510,7 +536,7 @@ final class JmxOperationsTest extends FaultCase {
         producer.send(
             message,
             persistent ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT,
-            n == urgent ? 9 : 4,
+            urgent.test(n) ? 9 : 4,
             0);
         ids.add(message.getJMSMessageID());
         if (n % 10 == 9) {
@@ -534,7 +560,7 @@ final class JmxOperationsTest extends FaultCase {
     PolicyEntry policy = defaultPolicy(broker);
     policy.setExpireMessagesPeriod(0);
     policy.setMaxPageSize(20);
-    policy.setPrioritizedMessages(urgent >= 0);
+    policy.setPrioritizedMessages(IntStream.range(0, COUNT).anyMatch(urgent));
     if (backlog == Backlog.VM_CURSOR) {
       policy.setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy());
     } else if (backlog == Backlog.FILE_CURSOR) {
