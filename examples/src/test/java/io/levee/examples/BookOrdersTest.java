@@ -119,7 +119,10 @@ class BookOrdersTest {
     assertThat(log).doesNotExist();
     Files.createDirectory(log); // a bare mount point
     assertRefused(log);
+    Path unrelated = Files.createFile(log.resolve(".gitkeep"));
+    assertRefused(log);
 
+    Files.delete(unrelated);
     Files.move(elsewhere, log, StandardCopyOption.REPLACE_EXISTING);
     assertThat(run()).isEmpty();
     assertThat(state()).containsExactly("booking 1: 3 apples", "invoices: invoice for 3 apples");

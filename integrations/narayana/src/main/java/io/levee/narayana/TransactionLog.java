@@ -39,8 +39,8 @@ final class TransactionLog {
   /** The names of Narayana's object stores. The one for transactions has none. */
   static final List<String> OBJECT_STORES = Arrays.asList(null, "communicationStore", "stateStore");
 
-  /** Where Narayana's default object store keeps its entries. */
-  private static final String ENTRIES = "ShadowNoFileLockStore/defaultStore";
+  /** Where Narayana's default object store keeps its entries. It creates that at its start. */
+  static final String ENTRIES = "ShadowNoFileLockStore/defaultStore";
 
   private static final List<TransactionLog> OPEN = new CopyOnWriteArrayList<>();
 
