@@ -157,6 +157,12 @@ final class Adoption {
           for (Destination origin : origins) {
             complete &= adoptDeadLetters(place, origin);
           }
+        } else if (place.kind() == Destination.Kind.QUEUE && hasStrays(store, info)) {
+          // Nothing tells a job of 1.2.0 from a message that the application consumes itself.
+          LOG.warn(
+              "The queue '{}' has messages that are only on this disk, so keep it. If they are jobs,"
+                  + " start with a @QueueListener for that queue, which gives them their rows.",
+              PlainText.of(place.name()));
         }
       } catch (StoreException e) { // a full disk or damage, which must not keep the others waiting
         complete = false;

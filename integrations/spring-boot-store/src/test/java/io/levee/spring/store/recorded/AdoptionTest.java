@@ -42,11 +42,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.boot.transaction.autoconfigure.TransactionManagerCustomizationAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -111,7 +114,8 @@ final class AdoptionTest {
   }
 
   @Test
-  void theFirstStartGivesEachJobItsRowSoThatTheDiskCanGo() {
+  @ExtendWith(OutputCaptureExtension.class)
+  void theFirstStartGivesEachJobItsRowSoThatTheDiskCanGo(CapturedOutput log) {
     List<String> waiting = IntStream.range(0, 1100).mapToObj(n -> "job " + n % 700).toList();
     long[] retryDue = new long[1];
     edit(
@@ -140,6 +144,7 @@ final class AdoptionTest {
               Stream.concat(Stream.of("retrying"), waiting.stream()).toList());
       assertTheLaterJobsStay(store, retryDue[0]);
       assertThat(ownMessages(store)).hasSize(3).isEqualTo(own);
+      assertThat(log).containsOnlyOnce("only on this disk").contains("The queue 'own' has");
     }
     try (var replacement = start("new")) {
       awaitRows(3);
