@@ -541,7 +541,7 @@ public final class StoreCopy implements AutoCloseable {
     }
     if (target.isPresent() && !here) {
       throw new IOException(
-          "%s was already copied to %s; a second copy would deliver its messages again. Check that the disk of that store is mounted. An active and a standby broker must share one directory. To copy it again, delete its mark %s: a file beside KahaDB's journals, or a row in a JDBC store's table of subscriptions. Otherwise remove copyFrom."
+          "%s was already copied to %s; a second copy would deliver its messages again. Check that Levee's directory leads to that store, and that its disk is mounted. An active and a standby broker must share one directory. To copy it again, delete its mark %s: a file beside KahaDB's journals, or a row in a JDBC store's table of subscriptions. If this is the right Levee store, remove copyFrom."
               .formatted(subject(source), target.get(), FormerSource.COPIED));
     }
   }

@@ -117,6 +117,9 @@ record BackupReport(
         out.println(
             "Their transaction manager may have completed them since. See 'levee xa list'.");
       }
+      if (timeline != null) {
+        out.println("The new store is not archived until you give it an archive directory.");
+      }
       out.println("Stop every client, and restart it once a broker runs on this store.");
     }
   }

@@ -218,7 +218,7 @@ final class BaseKeeper {
   private void report(boolean restorable, Timeline own, long archived, long doubts) {
     if (!restorable) {
       store.reportGap(
-          "commit %d cannot be restored from it: the store was changed without it or copied, or files are missing or damaged"
+          "commit %d cannot be restored from it: it is not the earlier archive's directory, the store was changed without it or copied, or files are missing or damaged"
               .formatted(archived));
     } else if (!overrun.getAsBoolean() && progress.restorable(doubts)) {
       log.info(

@@ -40,6 +40,7 @@ final class ArchiveCommandsTest extends ArchivedStoreCase {
         .contains(
             "Commit   " + newest,
             "Time     " + clock.instant(),
+            "not archived until",
             "In doubt 1 XA branch\n    " + BranchStore.branch(1));
     assertThat(browse(root.resolve("newest"), "orders")).containsExactly("one", "two");
     int number = 0;
