@@ -41,10 +41,14 @@ public final class GroupOwners implements MessageGroupMap {
     this.pruneAbove = recent;
   }
 
-  /** Returns {@code configured} unless it makes ActiveMQ's default cache. */
+  /**
+   * Returns {@code configured} unless it makes ActiveMQ's cache in at least its default size. A
+   * smaller one is meant to move groups between consumers.
+   */
   public static MessageGroupMapFactory inPlaceOf(MessageGroupMapFactory configured, Queue queue) {
     return configured instanceof CachedMessageGroupMapFactory cache
             && cache.getClass() == CachedMessageGroupMapFactory.class
+            && cache.getCacheSize() >= new CachedMessageGroupMapFactory().getCacheSize()
         ? () -> new GroupOwners(queue, cache.getCacheSize())
         : configured;
   }

@@ -56,6 +56,17 @@ final class GroupOwnersTest extends LookaheadCase {
   }
 
   @Test
+  void aSmallerCacheForgetsBusyGroupsAsConfigured() throws Exception {
+    start(policy -> policy.setMessageGroupMapFactoryType("cached?cacheSize=3"));
+    ActiveMQMessageConsumer consumer = (ActiveMQMessageConsumer) consumer(10, null);
+
+    sendGroups(0, 10, number -> number);
+
+    until(() -> consumer.getMessageSize() == 10);
+    assertThat(queue().getMessageGroupOwners().getGroups()).containsOnlyKeys("g7", "g8", "g9");
+  }
+
+  @Test
   void finishedGroupsAreForgottenAndAStalledOneIsKept() throws Exception {
     start();
     MessageConsumer stalled = consumer(1, null);
