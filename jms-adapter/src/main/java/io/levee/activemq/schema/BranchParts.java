@@ -104,7 +104,8 @@ public final class BranchParts {
    */
   public boolean add(StoreTransaction part) {
     boolean prepared = store.dtx().prepare(id(count + 1), part) == Vote.PREPARED;
-    if (prepared && ++count == 1) { // not earlier: an owner with a marker and no part has lost them
+    if (prepared) { // once for each part, so that an owner in doubt knows how many it has
+      count++;
       decision.put(PARTS, key, Bytes.EMPTY);
     }
     return prepared;

@@ -114,10 +114,10 @@ public final class PartIndex {
                     + " or the MBean's rollbackBranch, then repeat its work."));
   }
 
-  /** The number of parts is not stored, so a loss of only the last ones goes unnoticed. */
   private Optional<String> loss(BranchId owner) {
     List<BranchInfo> own = partsOf(owner);
-    if (!writesMarker(owner)) {
+    int markerWrites = markerWrites(owner);
+    if (markerWrites == 0) {
       return own.stream().anyMatch(part -> part.state() == State.PREPARED)
           ? Optional.of("the record that commits its parts is lost")
           : Optional.empty();
@@ -131,24 +131,28 @@ public final class PartIndex {
         return Optional.of("its part " + number + " is lost or rolled back");
       }
     }
-    return Optional.empty();
+    return own.size() < markerWrites
+        ? Optional.of("its part " + (own.size() + 1) + " is lost")
+        : Optional.empty();
   }
 
-  private boolean writesMarker(BranchId owner) {
+  /** The least number of parts that {@code owner} was prepared with. */
+  private int markerWrites(BranchId owner) {
     if (store.collections().find(BrokerCollections.PARTS).isEmpty()) {
-      return false;
+      return 0;
     }
+    int writes = 0;
     Page<BranchOperation> page = new Page<>(List.of(), true);
     int after = -1;
     while (page.more()) {
       page = store.dtx().operations(owner, after, PAGE);
       for (BranchOperation operation : page.items()) {
         if (operation.kind() == Kind.PUT && operation.place().equals(BrokerCollections.PARTS)) {
-          return true;
+          writes++;
         }
         after = operation.ordinal();
       }
     }
-    return false;
+    return writes;
   }
 }

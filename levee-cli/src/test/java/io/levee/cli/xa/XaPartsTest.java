@@ -96,7 +96,13 @@ final class XaPartsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 1, its part 1 is lost", "1, 2, its part 2 is lost", "0, 3, all its parts"})
+  @CsvSource({
+    "0, 1, its part 1 is lost",
+    "1, 2, its part 2 is lost",
+    "2, 3, its part 3 is lost",
+    "1, 3, its part 2 is lost",
+    "0, 3, all its parts"
+  })
   void anOwnerThatHasLostPartsCanOnlyRollBack(int from, int until, String said, @TempDir Path other)
       throws IOException {
     prepareParts((store, decision) -> {
@@ -138,7 +144,7 @@ final class XaPartsTest {
     assertThat(list.at("/1/part").asInt()).isEqualTo(2);
     assertThat(list.at("/1/owner").asText()).isEqualTo(OWNER.toString());
     assertThat(list.at("/3/parts").asInt()).isEqualTo(3);
-    assertThat(shown.at("/operations/3/part").asInt()).isEqualTo(3);
+    assertThat(shown.at("/operations/5/part").asInt()).isEqualTo(3);
     assertThat(Levee.run("xa", "show", directory, OWNER).out())
         .filteredOn(line -> line.contains("enqueue queue://orders"))
         .hasSize(3);
