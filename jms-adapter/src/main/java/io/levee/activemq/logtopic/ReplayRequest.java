@@ -22,7 +22,8 @@ record ReplayRequest(Seek from, String selector) {
   /** A string literal, a comment, or the name with its value if it has one. */
   private static final Pattern TOKEN =
       Pattern.compile(
-          "'[^']*'|/\\*(?s:.*?)(?:\\*/|$)|--.*|(?<![\\w$])(levee_from)(?![\\w$])(?:\\s*=\\s*'([^']*)')?",
+          "'[^']*'|/\\*(?s:.*?)(?:\\*/|$)|--[^\r\n]*+[\r\n]"
+              + "|(?<![\\w$])(levee_from)(?![\\w$])(?:\\s*=\\s*'([^']*)')?",
           Pattern.CASE_INSENSITIVE);
 
   private static final Pattern NUMBERED = Pattern.compile("(position|time):(\\d{1,18})");

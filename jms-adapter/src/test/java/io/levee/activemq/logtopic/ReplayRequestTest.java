@@ -36,8 +36,14 @@ final class ReplayRequestTest {
 
   @Test
   void commentsAreSkipped() throws Exception {
-    assertThat(asked("/* don't skip */ levee_from = 'end' -- see levee_from"))
-        .endsWith(" /* don't skip */ (1 = 1) -- see levee_from");
+    assertThat(asked("/* don't skip */ levee_from = 'end' -- see levee_from\n"))
+        .endsWith(" /* don't skip */ (1 = 1) -- see levee_from\n");
+  }
+
+  @Test
+  void twoMinusSignsOnTheLastLineAreNoComment() throws Exception {
+    assertThat(asked("price > base--5 AND levee_from = 'end'"))
+        .endsWith(" price > base--5 AND (1 = 1)");
   }
 
   @Test
