@@ -8,6 +8,7 @@ import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.store.Position;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -292,25 +293,36 @@ final class QueueClaims {
    * A list can only append. So this removes its later messages that are {@code movable}, and
    * returns them in order with {@code messages}.
    */
-  private static List<MessageReference> withLater(
+  private List<MessageReference> withLater(
       List<? extends MessageReference> messages,
       PendingList list,
       Predicate<MessageReference> movable) {
-    long first = messages.stream().mapToLong(JmsMessages::sequence).min().orElse(Long.MAX_VALUE);
+    if (messages.isEmpty()) {
+      return List.of();
+    }
+    MessageReference first = Collections.min(messages, this::inDispatchOrder);
     List<MessageReference> later =
         list.values().stream()
-            .filter(each -> JmsMessages.sequence(each) > first)
+            .filter(each -> inDispatchOrder(first, each) < 0)
             .filter(movable)
             .toList();
     later.forEach(list::remove);
-    return JmsMessages.inStoreOrder(Stream.concat(later.stream(), messages.stream()));
+    return JmsMessages.inStoreOrder(Stream.concat(later.stream(), messages.stream())).stream()
+        .sorted(this::byPriority)
+        .toList();
   }
 
   private int inDispatchOrder(MessageReference one, MessageReference other) {
-    int byPriority = Byte.compare(other.getMessage().getPriority(), one.getMessage().getPriority());
-    return byPriority != 0 && queue.isPrioritizedMessages()
+    int byPriority = byPriority(one, other);
+    return byPriority != 0
         ? byPriority
         : Long.compare(JmsMessages.sequence(one), JmsMessages.sequence(other));
+  }
+
+  private int byPriority(MessageReference one, MessageReference other) {
+    return queue.isPrioritizedMessages()
+        ? Byte.compare(other.getMessage().getPriority(), one.getMessage().getPriority())
+        : 0;
   }
 
   private void locked(Runnable step) {

@@ -229,6 +229,19 @@ final class JmxOperationsTest extends FaultCase {
     assertNothingIsLeft();
   }
 
+  @Test
+  void aMoveAfterAFailedOneTakesTheUrgentMessageFirst() throws Exception {
+    urgent = n -> n == COUNT - 1;
+    QueueViewMBean queue = fillAndPageIn();
+    failToMove(queue, 1, 2);
+
+    assertThat(queue.moveMatchingMessagesTo("", "target", 1)).isOne();
+
+    assertDelivers(TARGET, n -> n == COUNT - 1);
+    assertDelivers(QUEUE, n -> n < COUNT - 1);
+    assertNothingIsLeft();
+  }
+
   /** Pages in more than a page, so that the next dispatch reads nothing. */
   private QueueViewMBean fillAndPageIn() throws Exception {
     QueueViewMBean queue = fill(Backlog.CACHED);
