@@ -140,6 +140,28 @@ class BookOrdersTest {
     assertThat(run("2 pears")).containsExactly("booked: 2 pears");
   }
 
+  @Test
+  void aLogBelowAnotherLocalRootIsRecovered() throws Exception {
+    die(WithLocalRoot.class, "after commit", "3 apples");
+    assertThat(directory.resolve("transactions/ShadowNoFileLockStore/own")).isDirectory();
+
+    output(WithLocalRoot.class, 0);
+
+    assertThat(state()).containsExactly("booking 1: 3 apples", "invoices: invoice for 3 apples");
+  }
+
+  /** Halts if it gets a call to halt at. */
+  static final class WithLocalRoot {
+    public static void main(String[] args) throws Exception {
+      System.setProperty("ObjectStoreEnvironmentBean.localOSRoot", "own");
+      if (args.length > 1) {
+        HaltedBookOrders.main(args);
+      } else {
+        BookOrders.main(args);
+      }
+    }
+  }
+
   private void assertRefused(Path log) throws IOException {
     assertThat(String.join("\n", output(BookOrders.class, 1)))
         .contains("There is no transaction log in " + log, "'queues'", "levee xa");

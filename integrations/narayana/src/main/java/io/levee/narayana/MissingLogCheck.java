@@ -19,7 +19,7 @@ final class MissingLogCheck {
 
   /** Call it before the log is created. */
   static void require(Path log, String node, String name, MessageStore store) {
-    if (Files.notExists(log.resolve(TransactionLog.ENTRIES)) && hasBranchOf(node, store)) {
+    if (Files.notExists(TransactionLog.entries(log)) && hasBranchOf(node, store)) {
       throw new IllegalStateException(
           ("There is no transaction log in %s, but the node '%s' has left XA branches in doubt in"
                   + " the store '%s'. Nothing was changed. Check the path, and that its disk is"

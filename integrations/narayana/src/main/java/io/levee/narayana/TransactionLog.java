@@ -39,9 +39,6 @@ final class TransactionLog {
   /** The names of Narayana's object stores. The one for transactions has none. */
   static final List<String> OBJECT_STORES = Arrays.asList(null, "communicationStore", "stateStore");
 
-  /** Where Narayana's default object store keeps its entries. It creates that at its start. */
-  static final String ENTRIES = "ShadowNoFileLockStore/defaultStore";
-
   private static final List<TransactionLog> OPEN = new CopyOnWriteArrayList<>();
 
   /** The oldest open log, or the last that was closed. */
@@ -68,6 +65,13 @@ final class TransactionLog {
       BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
           .setObjectStoreDir(directory.toString());
     }
+  }
+
+  /** Where Narayana's default object store keeps its entries. It creates that at its start. */
+  static Path entries(Path directory) {
+    return directory.resolve(
+        "ShadowNoFileLockStore/"
+            + BeanPopulator.getDefaultInstance(ObjectStoreEnvironmentBean.class).getLocalOSRoot());
   }
 
   static synchronized TransactionLog open(Path directory) {
@@ -141,7 +145,7 @@ final class TransactionLog {
    */
   private boolean replace(Uid id, String type, OutputObjectState state)
       throws ObjectStoreException {
-    Path entry = root.resolve(ENTRIES + "/" + type + "/" + id.fileStringForm());
+    Path entry = Path.of(entries(root).toString(), type, id.fileStringForm());
     if (!entry.toFile().exists()) {
       return false;
     }
