@@ -157,12 +157,9 @@ final class Adoption {
           for (Destination origin : origins) {
             complete &= adoptDeadLetters(place, origin);
           }
-        } else if (place.kind() == Destination.Kind.QUEUE && hasStrays(store, info)) {
-          // Nothing tells a job of 1.2.0 from a message that the application consumes itself.
-          LOG.warn(
-              "The queue '{}' has messages that are only on this disk, so keep it. If they are jobs,"
-                  + " start with a @QueueListener for that queue, which gives them their rows.",
-              PlainText.of(place.name()));
+        }
+        if (!origins.contains(place) && place.kind() != Destination.Kind.TOPIC) {
+          warnOfStrays(place);
         }
       } catch (StoreException e) { // a full disk or damage, which must not keep the others waiting
         complete = false;
@@ -181,6 +178,16 @@ final class Adoption {
         LOG.info("Gave rows to {} jobs that were only in the store", adopted);
         adopted = 0;
       }
+    }
+  }
+
+  /** Nothing tells a job of 1.2.0 from a message that the application consumes itself. */
+  private void warnOfStrays(Destination place) {
+    if (store.find(place).filter(now -> hasStrays(store, now)).isPresent()) {
+      LOG.warn(
+          "{} has messages that are only on this disk, so keep it. If they are jobs, start with a"
+              + " @QueueListener for their queue, which gives them their rows.",
+          PlainText.of(place.toString()));
     }
   }
 

@@ -144,7 +144,9 @@ final class AdoptionTest {
               Stream.concat(Stream.of("retrying"), waiting.stream()).toList());
       assertTheLaterJobsStay(store, retryDue[0]);
       assertThat(ownMessages(store)).hasSize(3).isEqualTo(own);
-      assertThat(log).containsOnlyOnce("only on this disk").contains("The queue 'own' has");
+      assertThat(log.getAll().lines().filter(line -> line.contains("only on this disk")))
+          .map(line -> line.replaceAll(".* (\\S+) has messages .*", "$1"))
+          .containsExactlyInAnyOrder("queue://own", "dlc://failed");
     }
     try (var replacement = start("new")) {
       awaitRows(3);
