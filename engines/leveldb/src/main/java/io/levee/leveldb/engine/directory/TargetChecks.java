@@ -89,7 +89,7 @@ public final class TargetChecks {
     }
     if (!names.isEmpty()) {
       throw refusal(
-          "%s is not empty: it contains %s. Choose a new or empty directory."
+          "%s is not empty: it contains '%s'. Choose a new or empty directory."
               .formatted(directory, names.get(0)));
     }
   }
