@@ -171,7 +171,7 @@ final class ScenarioBroker {
     return (Queue) unwrap(service.getDestination(address.destination()));
   }
 
-  private static Destination unwrap(Destination destination) {
+  static Destination unwrap(Destination destination) {
     return destination instanceof DestinationFilter filter ? unwrap(filter.getNext()) : destination;
   }
 

@@ -33,6 +33,7 @@ interface StoreSetup {
     broker.setPersistenceAdapter(store);
     addPlugin(broker, new PreparedReplayFilter());
     addPlugin(broker, new SeparateDeadLetterFilter());
+    addPlugin(broker, new SeparateMoveFilter());
     addPlugin(broker, new VisibleRedeliveryFilter());
     addPlugin(
         broker,
