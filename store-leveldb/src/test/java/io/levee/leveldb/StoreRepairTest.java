@@ -104,7 +104,8 @@ class StoreRepairTest {
   void aTargetThatIsNotEmptyIsLeftAlone() throws IOException {
     Path file = Files.writeString(Files.createDirectories(target).resolve("notes.txt"), "mine");
 
-    assertRefused(target, OPTIONS, Code.DIRECTORY_UNUSABLE, "is not empty: it contains 'notes.txt'");
+    assertRefused(
+        target, OPTIONS, Code.DIRECTORY_UNUSABLE, "is not empty: it contains 'notes.txt'");
     assertRefused(file, OPTIONS, Code.DIRECTORY_UNUSABLE, "is not a directory");
     assertThat(target.toFile().list()).containsExactly("notes.txt");
   }
