@@ -36,7 +36,7 @@ final class BackupBadInputTest extends BackupCase {
     Path notes = Files.writeString(Files.createDirectory(restored).resolve("notes"), "text");
     try (LevelDbMessageStore store = open(live, 1)) {
       store.backupTo(backup);
-      assertRefused(DIRECTORY_UNUSABLE, "contains notes", () -> store.backupTo(restored));
+      assertRefused(DIRECTORY_UNUSABLE, "contains 'notes'", () -> store.backupTo(restored));
       assertRefused(DIRECTORY_UNUSABLE, "not a directory", () -> store.backupTo(notes));
       assertRefused(DIRECTORY_UNUSABLE, "inside the store", () -> store.backupTo(live));
       assertRefused(DIRECTORY_UNUSABLE, "inside the store", () -> restore(live.resolve("a/b")));

@@ -146,7 +146,7 @@ class TargetsTest {
     Path directory = Files.createDirectory(root.resolve("mine"));
     Path file = Files.writeString(directory.resolve("backup.new"), "mine");
 
-    assertThat(fail("backup", source, directory)).contains("contains backup.new");
+    assertThat(fail("backup", source, directory)).contains("contains 'backup.new'");
     assertThat(file).hasContent("mine");
   }
 }
