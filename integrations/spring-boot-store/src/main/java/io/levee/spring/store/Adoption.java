@@ -33,6 +33,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +91,7 @@ final class Adoption {
   private final Audit audit;
   private final String receipts;
   private final JobIds ids = new JobIds();
+  private volatile Set<String> copying = Set.of();
   private long prunedMillis; // guarded by audit
   private long adopted; // guarded by audit
 
@@ -293,31 +295,48 @@ final class Adoption {
         byKey.put(key, stray);
         fresh.put(key, row);
       }
-      Map<String, String> jobs = issueReceipts(byKey, fresh);
-      Map<String, JobRow> rows = new HashMap<>();
-      fresh.values().forEach(row -> rows.put(row.id(), row));
-      List<String> earlier = jobs.values().stream().filter(id -> !rows.containsKey(id)).toList();
-      if (!earlier.isEmpty()) {
-        database
-            .transact(() -> table.load(table.owned(earlier, membership.owner())))
-            .forEach(row -> rows.put(row.id(), row));
+      copying = fresh.values().stream().map(JobRow::id).collect(Collectors.toSet());
+      try {
+        replace(byKey, fresh, transaction);
+      } finally {
+        copying = Set.of();
       }
-      byKey.forEach((key, stray) -> {
-        String id = jobs.get(key);
-        if (stray.knownId().equals(Optional.of(id))) {
-          copies.mark(transaction, id, stray.place());
-          return;
-        }
-        stray.removal().accept(transaction);
-        if (rows.containsKey(id) && copies.findMark(id, stray.place()).isEmpty()) {
-          JobRow row = rows.get(id);
-          boolean moved = !row.destination().equals(stray.place());
-          copies.put(transaction, row, moved ? OptionalInt.empty() : OptionalInt.of(stray.lane()));
-        }
-      });
-      LocalCopies.commit(transaction);
-      adopted += strays.size() - earlier.size();
     }
+  }
+
+  /** Returns whether this new row is about to get its copy, whose lane the row does not know. */
+  boolean isCopying(String id) {
+    return copying.contains(id);
+  }
+
+  /** Inserts the rows, and replaces the strays by their copies. Both maps are by receipt key. */
+  private void replace(
+      Map<String, Stray> strays, Map<String, JobRow> fresh, StoreTransaction transaction) {
+    Map<String, String> jobs = issueReceipts(strays, fresh);
+    Map<String, JobRow> rows = new HashMap<>();
+    fresh.values().forEach(row -> rows.put(row.id(), row));
+    List<String> earlier = jobs.values().stream().filter(id -> !rows.containsKey(id)).toList();
+    if (!earlier.isEmpty()) {
+      database
+          .transact(() -> table.load(table.owned(earlier, membership.owner())))
+          .forEach(row -> rows.put(row.id(), row));
+    }
+    strays.forEach((key, stray) -> {
+      String id = jobs.get(key);
+      if (stray.knownId().equals(Optional.of(id))) {
+        copies.mark(transaction, id, stray.place());
+        return;
+      }
+      stray.removal().accept(transaction);
+      if (rows.containsKey(id) && copies.findMark(id, stray.place()).isEmpty()) {
+        JobRow row = rows.get(id);
+        boolean moved = !row.destination().equals(stray.place());
+        copies.put(transaction, row, moved ? OptionalInt.empty() : OptionalInt.of(stray.lane()));
+      }
+    });
+    LocalCopies.commit(transaction);
+    adopted += strays.size() - earlier.size();
+    audit.dropCancelled(rows.values());
   }
 
   private String key(Stray stray, JobRow row, StoreTransaction transaction) {

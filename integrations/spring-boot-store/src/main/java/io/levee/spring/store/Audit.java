@@ -15,6 +15,7 @@ import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -106,6 +107,15 @@ final class Audit {
         return page.more();
       }
     };
+  }
+
+  /** Drops those of these new copies that a cancel has overtaken. */
+  void dropCancelled(Collection<JobRow> copied) {
+    for (JobRow row : copied) {
+      if (copies.wasCancelled(row.id())) { // asks the table, since a restore can undo a cancel
+        dropStale(row.destination(), List.of(row.id()));
+      }
+    }
   }
 
   private void dropStale(Destination destination, List<String> ids) {

@@ -357,6 +357,9 @@ final class CallerTransactions {
   interface Change {
     /** Returns whether it may be committed lazily. */
     boolean addTo(StoreTransaction transaction);
+
+    /** Called once any later commit of the store comes after that transaction. */
+    default void submitted() {}
   }
 
   /** Runs statements and commits them. */

@@ -246,9 +246,10 @@ final class JobRowTable {
   }
 
   private Optional<Keyed> deleteWithKey(String storedKey, String lock) {
-    String delete = latest + "delete from " + table + " where id = ? and job_key = ?";
+    // After a takeover since the read, the tombstone would go to the wrong owner.
+    String delete = latest + "delete from " + table + " where id = ? and job_key = ? and owner = ?";
     for (Keyed row : withKey(storedKey, lock)) {
-      if (jdbc.update(delete, row.id, storedKey) > 0) {
+      if (jdbc.update(delete, row.id, storedKey, row.owner) > 0) {
         return Optional.of(row);
       }
     }

@@ -18,6 +18,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.springframework.util.ConcurrentLruCache;
 
 /**
  * The store's copies of job rows, and their marks.
@@ -34,12 +35,17 @@ final class LocalCopies {
   /** From this depth, retries included, a queue gains more by batches than by 10 ms less delay. */
   private static final int BACKLOG = 100;
 
+  /** Far more than can be cancelled while one copy is on its way from the table to the store. */
+  private static final int REMEMBERED_CANCELS = 10_000;
+
   /** A job's mark. It is not {@code current} if it was made under a former owner id. */
   record Mark(String id, Destination destination, boolean current) {}
 
   private final MessageStore store;
   private final Supplier<String> owner;
   private final Map<Destination, String> collections = new ConcurrentHashMap<>();
+  private final ConcurrentLruCache<String, Boolean> cancelled =
+      new ConcurrentLruCache<>(REMEMBERED_CANCELS, _ -> true);
 
   LocalCopies(MessageStore store, Supplier<String> owner) {
     this.store = store;
@@ -113,6 +119,18 @@ final class LocalCopies {
     }
     store.locate(identity).forEach(transaction::acknowledge); // it may have been moved
     unmark(transaction, id, destination);
+  }
+
+  /**
+   * A cancel can overtake its job's copy. So it calls this before it drops the copy, and the writer
+   * of a copy asks {@link #wasCancelled} after its commit. One of the two then sees the other.
+   */
+  void noteCancel(String id) {
+    var _ = cancelled.get(id);
+  }
+
+  boolean wasCancelled(String id) {
+    return cancelled.contains(id);
   }
 
   void mark(StoreTransaction transaction, String id, Destination destination) {

@@ -222,10 +222,23 @@ final class Membership {
     others = instances.stream().filter(instance -> !removeIfGone(instance)).toList();
   }
 
+  private boolean isGone(Instance instance) {
+    Silence silence = silences.get(instance.owner);
+    return instance.holder.equals(STOPPED)
+        || (silence != null
+            && silence.beat == instance.beat
+            && silence.nanos >= period().toNanos() * 4);
+  }
+
+  /** Asks the table, because an instance may have started or come back since the last heartbeat. */
+  boolean listensNow(String other, String queue) {
+    return database.transact(this::read).stream()
+        .anyMatch(it -> it.owner.equals(other) && it.queues.contains(queue) && !isGone(it));
+  }
+
   /** An instance that comes back and misses its row knows that its jobs may have been taken. */
   private boolean removeIfGone(Instance instance) {
-    if (!instance.holder.equals(STOPPED)
-        && silences.get(instance.owner).nanos < period().toNanos() * 4) {
+    if (!isGone(instance)) {
       return false;
     }
     // Not a plain delete, which would wait for an instance that was paused in its heartbeat.

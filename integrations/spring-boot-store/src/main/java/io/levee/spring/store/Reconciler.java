@@ -54,6 +54,7 @@ final class Reconciler {
   private final Membership membership;
   private final LocalCopies copies;
   private final Audit audit;
+  private final Adoption adoption;
   private final UnheardQueues unheard;
   private final Supplier<Set<String>> listened;
   private final AtomicBoolean outOfStep = new AtomicBoolean();
@@ -79,6 +80,7 @@ final class Reconciler {
       Membership membership,
       LocalCopies copies,
       Audit audit,
+      Adoption adoption,
       Supplier<Set<String>> listened) {
     this.store = store;
     this.database = database;
@@ -86,6 +88,7 @@ final class Reconciler {
     this.membership = membership;
     this.copies = copies;
     this.audit = audit;
+    this.adoption = adoption;
     this.unheard = new UnheardQueues(database, table, membership);
     this.listened = listened;
   }
@@ -283,6 +286,9 @@ final class Reconciler {
 
     @Override
     public boolean getAsBoolean() {
+      if (membership.listensNow(from, queue)) {
+        return false;
+      }
       boolean inStep = false;
       try {
         List<Ref> rows =
@@ -357,7 +363,7 @@ final class Reconciler {
     boolean found = dropCancelled(rows);
     long bytes = 0;
     for (Ref row : rows) {
-      if (row.cancelledJob().isPresent()) {
+      if (row.cancelledJob().isPresent() || adoption.isCopying(row.id())) {
         continue;
       }
       Optional<Mark> mark = copies.findMark(row.id(), row.destination());
@@ -384,6 +390,7 @@ final class Reconciler {
     if (tombstones.isEmpty()) {
       return false;
     }
+    tombstones.forEach(tombstone -> copies.noteCancel(tombstone.cancelledJob().orElseThrow()));
     store.flush(); // the copy of a cancelled job may still be in a lazy commit
     StoreTransaction transaction = store.begin();
     for (Ref tombstone : tombstones) {
@@ -408,13 +415,17 @@ final class Reconciler {
       return;
     }
     StoreTransaction transaction = store.begin();
-    for (JobRow row : database.transact(() -> table.load(marks.keySet()))) {
+    List<JobRow> rows = database.transact(() -> table.load(marks.keySet()));
+    for (JobRow row : rows) {
       Optional<Mark> mark = marks.get(row.id());
-      if (!isMarkOf(mark, row.destination())) {
+      // A copy that has come meanwhile may have been deleted or moved, which must not be undone.
+      if (!isMarkOf(mark, row.destination())
+          && !isMarkOf(copies.markAt(row.id(), row.destination()), row.destination())) {
         mark.ifPresent(stale -> copies.drop(transaction, row.id(), stale.destination()));
         copies.put(transaction, row);
       }
     }
     LocalCopies.commit(transaction);
+    audit.dropCancelled(rows);
   }
 }

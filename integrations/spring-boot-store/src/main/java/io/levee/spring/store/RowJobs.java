@@ -128,15 +128,27 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
           if (!open.table().insert(row, open.owner(), job.options().key())) {
             return false;
           }
-          pending.add(
-              job.header().size() + job.body().size(),
-              to -> {
-                JobRow committed = JobRow.of(id, job, System.currentTimeMillis());
-                open.copies().put(to, committed);
-                return open.copies().hasBacklog(committed.destination());
-              });
+          pending.add(job.header().size() + job.body().size(), new NewCopy(open, id, job));
           return true;
         });
+  }
+
+  private record NewCopy(Rows open, String id, OutgoingJob job) implements Change {
+    @Override
+    public boolean addTo(StoreTransaction transaction) {
+      JobRow committed = JobRow.of(id, job, System.currentTimeMillis());
+      open.copies().put(transaction, committed);
+      return open.copies().hasBacklog(committed.destination());
+    }
+
+    @Override
+    public void submitted() {
+      if (open.copies().wasCancelled(id)) {
+        StoreTransaction transaction = open.store().begin();
+        open.copies().drop(transaction, id, Destination.queue(job.queue()));
+        LocalCopies.commit(transaction);
+      }
+    }
   }
 
   @Override
@@ -152,6 +164,7 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
               pending.add(
                   0,
                   to -> {
+                    open.copies().noteCancel(it);
                     open.copies().drop(to, it, Destination.queue(queue));
                     return false;
                   }));
@@ -173,6 +186,7 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
         LocalCopies.commit(transaction);
         copied(null);
       }
+      changes.forEach(Change::submitted);
     } catch (StoreException e) {
       copied(e);
     }

@@ -31,6 +31,7 @@ record Rows(
         new Membership(store, database, table, application, takeoverAfter, declared);
     LocalCopies copies = new LocalCopies(store, membership::owner);
     Audit audit = new Audit(store, database, table, membership, copies);
+    Adoption adoption = new Adoption(store, database, table, membership, copies, audit);
     return new Rows(
         store,
         database,
@@ -39,8 +40,8 @@ record Rows(
         membership,
         copies,
         audit,
-        new Adoption(store, database, table, membership, copies, audit),
-        new Reconciler(store, database, table, membership, copies, audit, listened),
+        adoption,
+        new Reconciler(store, database, table, membership, copies, audit, adoption, listened),
         new JobIds());
   }
 

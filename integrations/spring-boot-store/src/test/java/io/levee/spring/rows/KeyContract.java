@@ -181,6 +181,23 @@ abstract class KeyContract extends RowsCase {
     soon().until(() -> outside.queryForList("select id from levee_jobs").isEmpty());
   }
 
+  @Test
+  void aCancelReachesAnOwnerThatTakesOverWhileItRuns() {
+    Instance a = start("a", PATIENT, NOT_LISTENING);
+    Instance b = start("b", NOT_LISTENING);
+    a.queues.enqueue("work", "cancelled", LATER);
+    a.line.before(
+        ".*delete from \\S*levee_jobs .*",
+        () -> {
+          CompletableFuture.runAsync(b.listeners()::start).join();
+          b.awaitDelayed(1);
+        });
+
+    assertThat(a.queues.cancel("work", "key")).isTrue();
+
+    awaitOnly();
+  }
+
   /** A lock on the gap of a missing key would make these wait for each other. */
   @Test
   void transactionsThatReplaceDifferentNewKeysDoNotDeadlock() {

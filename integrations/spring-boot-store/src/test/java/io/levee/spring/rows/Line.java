@@ -24,6 +24,8 @@ final class Line extends DelegatingDataSource {
   private final Set<Thread> refused = ConcurrentHashMap.newKeySet();
   private final Map<Thread, String> statements = new ConcurrentHashMap<>();
   private final Map<Thread, Runnable> lostReplies = new ConcurrentHashMap<>();
+  private final Map<String, Runnable> beforeStatements = new ConcurrentHashMap<>();
+  private final Map<String, Runnable> afterCommits = new ConcurrentHashMap<>();
   private volatile boolean down;
   private volatile Gate afterClaim = Gate.opened();
   private volatile Predicate<String> fatal = sql -> false;
@@ -75,6 +77,25 @@ final class Line extends DelegatingDataSource {
   /** This thread's next commit succeeds, calls {@code then}, and throws. */
   void loseCommitReply(Runnable then) {
     lostReplies.put(Thread.currentThread(), then);
+  }
+
+  /** The next commit whose last statement matches calls {@code then} before it returns. */
+  void afterCommitOf(String statement, Runnable then) {
+    afterCommits.put(statement, then);
+  }
+
+  /** The next statement that matches calls {@code first} before it is prepared. */
+  void before(String statement, Runnable first) {
+    beforeStatements.put(statement, first);
+  }
+
+  private void runOnce(Map<String, Runnable> hooks) {
+    hooks.forEach((statement, hook) -> {
+      if (lastStatement(Thread.currentThread()).matches(statement)
+          && hooks.remove(statement, hook)) {
+        hook.run();
+      }
+    });
   }
 
   boolean hasRefused(Thread thread) {
@@ -136,6 +157,7 @@ final class Line extends DelegatingDataSource {
       if (name.equals("prepareStatement") && arguments[0] instanceof String sql) {
         statements.put(Thread.currentThread(), sql);
         beats |= sql.startsWith("update") && sql.contains("levee_instances");
+        runOnce(beforeStatements);
       }
       Object result;
       try {
@@ -176,6 +198,7 @@ final class Line extends DelegatingDataSource {
       if (beats) {
         heartbeats.incrementAndGet();
       }
+      runOnce(afterCommits);
       Runnable then = lostReplies.remove(Thread.currentThread());
       if (then != null) {
         then.run();

@@ -17,6 +17,28 @@ import org.junit.jupiter.api.Test;
 final class TakeoverTest extends TakeoverContract {
 
   @Test
+  void anInstanceThatHasStartedSinceTheLastHeartbeatKeepsItsJobs() {
+    Instance a = start("a", PATIENT, NOT_LISTENING);
+    Gate beaten = gate();
+    a.line.afterCommitOf("update \\S*levee_instances .*", beaten::pass);
+    a.listeners().start();
+    beaten.awaitArrivals(1);
+    int beats = a.line.heartbeats();
+    Instance b = start("b", PATIENT);
+    b.delay("job");
+
+    a.listeners().stop();
+    a.listeners().start(); // asks for one more heartbeat, which follows the takeovers
+    beaten.open();
+    soon().until(() -> a.line.heartbeats() > beats);
+
+    assertThat(a.copies()).isZero();
+    b.runDelayed();
+    awaitOnly("job");
+    assertThat(calls).extracting(Call::instance).containsExactly("b");
+  }
+
+  @Test
   void aDeadInstancesJobsRunElsewhereAndItsRestartDropsTheCopies() {
     Instance a = start("a");
     a.delay("one", "two");
