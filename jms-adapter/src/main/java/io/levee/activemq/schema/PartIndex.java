@@ -145,7 +145,14 @@ public final class PartIndex {
     Page<BranchOperation> page = new Page<>(List.of(), true);
     int after = -1;
     while (page.more()) {
-      page = store.dtx().operations(owner, after, PAGE);
+      try {
+        page = store.dtx().operations(owner, after, PAGE);
+      } catch (StoreException e) {
+        if (e.code() != Code.CORRUPT) {
+          throw e;
+        }
+        break; // a commit reports the damage, and a rollback needs a broker that starts
+      }
       for (BranchOperation operation : page.items()) {
         if (operation.kind() == Kind.PUT && operation.place().equals(BrokerCollections.PARTS)) {
           writes++;

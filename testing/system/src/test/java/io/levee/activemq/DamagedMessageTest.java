@@ -13,6 +13,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
 import io.levee.Segments;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.cli.Levee;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -369,9 +370,17 @@ final class DamagedMessageTest {
     assertThat(receive(session().createConsumer(ORDERS), expected.size())).isEqualTo(expected);
   }
 
-  @Test
-  void aBranchThatSendsItStopsNothingElse() throws Exception {
+  @ParameterizedTest(name = "the store has had a transaction in parts: {0}")
+  @ValueSource(booleans = {false, true})
+  void aBranchThatSendsItStopsNothingElse(boolean hadParts) throws Exception {
     broker.start();
+    if (hadParts) {
+      broker.stop();
+      try (MessageStore store = LevelDbMessageStore.open(store(), StoreOptions.DEFAULT)) {
+        store.collections().declare(BrokerCollections.PARTS);
+      }
+      broker.start();
+    }
     Xid xid =
         prepare(session -> {
           for (int number = 0; number < 3; number++) {
