@@ -2,6 +2,7 @@ package io.levee.activemq.logtopic;
 
 import io.levee.store.topic.Seek;
 import jakarta.jms.InvalidSelectorException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
@@ -19,10 +20,10 @@ import org.apache.activemq.command.ConsumerInfo;
  */
 record ReplayRequest(Seek from, String selector) {
 
-  /** A string literal, a comment, or the name with its value if it has one. */
+  /** A string literal, a block comment, two minus signs, or the name with its value if any. */
   private static final Pattern TOKEN =
       Pattern.compile(
-          "'[^']*'|/\\*(?s:.*?)(?:\\*/|$)|--[^\r\n]*+[\r\n]"
+          "'[^']*'|/\\*(?s:.*?)(?:\\*/|$)|--"
               + "|(?<![\\w$])(levee_from)(?![\\w$])(?:\\s*=\\s*'([^']*)')?",
           Pattern.CASE_INSENSITIVE);
 
@@ -32,10 +33,7 @@ record ReplayRequest(Seek from, String selector) {
   /** What {@code consumer} asks for; empty when it wants what comes, as consumers do. */
   static Optional<ReplayRequest> of(ConsumerInfo consumer) throws InvalidSelectorException {
     String selector = consumer.getSelector();
-    List<MatchResult> uses =
-        selector == null
-            ? List.of()
-            : TOKEN.matcher(selector).results().filter(token -> token.group(1) != null).toList();
+    List<MatchResult> uses = selector == null ? List.of() : usesIn(selector);
     if (uses.isEmpty()) {
       return Optional.empty();
     }
@@ -49,6 +47,21 @@ record ReplayRequest(Seek from, String selector) {
     return Optional.of(
         new ReplayRequest(
             parseStart(condition.group(2)), rest.strip().equals(ALWAYS) ? null : rest));
+  }
+
+  private static List<MatchResult> usesIn(String selector) {
+    String lines = selector.replace('\r', '\n');
+    int lastBreak = lines.lastIndexOf('\n');
+    List<MatchResult> uses = new ArrayList<>();
+    Matcher token = TOKEN.matcher(selector).useTransparentBounds(true);
+    while (token.find()) {
+      if (token.group(1) != null) {
+        uses.add(token.toMatchResult());
+      } else if (token.group().equals("--") && token.end() <= lastBreak) { // else no comment
+        token.region(lines.indexOf('\n', token.end()), selector.length());
+      }
+    }
+    return uses;
   }
 
   private static Seek parseStart(String text) throws InvalidSelectorException {

@@ -47,6 +47,12 @@ final class ReplayRequestTest {
   }
 
   @Test
+  void aMillionMinusSignsAreReadInOnePass() throws Exception {
+    assertThat(asked("-- levee_from\ra = " + "-".repeat(1_000_000) + "1 AND levee_from = 'end'"))
+        .endsWith("-1 AND (1 = 1)");
+  }
+
+  @Test
   void aSelectorWithoutItAsksForNothing() throws Exception {
     assertThat(asked(null)).isEqualTo("nothing");
     assertThat(asked("price > 5 AND note = 'levee_from'")).isEqualTo("nothing");
