@@ -69,9 +69,10 @@ final class TransactionLog {
 
   /** Where Narayana's default object store keeps its entries. It creates that at its start. */
   static Path entries(Path directory) {
+    String root =
+        BeanPopulator.getDefaultInstance(ObjectStoreEnvironmentBean.class).getLocalOSRoot();
     return directory.resolve(
-        "ShadowNoFileLockStore/"
-            + BeanPopulator.getDefaultInstance(ObjectStoreEnvironmentBean.class).getLocalOSRoot());
+        "ShadowNoFileLockStore/" + (root == null || root.isEmpty() ? "defaultStore" : root));
   }
 
   static synchronized TransactionLog open(Path directory) {
