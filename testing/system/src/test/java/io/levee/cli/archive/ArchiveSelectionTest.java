@@ -259,4 +259,51 @@ final class ArchiveSelectionTest extends ArchivedStoreCase {
         .hasMessage("stop");
     assertThat(temporary).isEmptyDirectory();
   }
+
+  @Test
+  void theTemporaryStoreOfAKilledCommandIsDeletedByTheNextAndOneInUseIsNot() throws Exception {
+    start(live);
+    send(ORDERS, "one");
+    archived();
+    Path temporary = Files.createDirectory(root.resolve("tmp"));
+    Process other =
+        new ProcessBuilder(
+                ProcessHandle.current().info().command().orElseThrow(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Selector.class.getName(),
+                archive.toString(),
+                temporary.toString())
+            .redirectErrorStream(true)
+            .start();
+    try {
+      assertThat(other.inputReader().lines().anyMatch("selected"::equals)).isTrue();
+      try (SelectedMessages _ = Selector.select(archive, temporary)) {
+        Selector.select(archive, temporary).close();
+        assertThat(temporary.toFile().list()).hasSize(2);
+      }
+    } finally {
+      other.destroyForcibly().waitFor();
+    }
+    assertThat(temporary).isNotEmptyDirectory();
+
+    Selector.select(archive, temporary).close();
+
+    assertThat(temporary).isEmptyDirectory();
+  }
+
+  /** Keeps a selection open until it is killed, or its input ends. */
+  static final class Selector {
+    public static void main(String[] args) throws IOException {
+      try (SelectedMessages _ = select(Path.of(args[0]), Path.of(args[1]))) {
+        System.out.println("selected");
+        var _ = System.in.readAllBytes();
+      }
+    }
+
+    static SelectedMessages select(Path archive, Path temporary) throws IOException {
+      MessageQuery all = new MessageQuery(Optional.empty(), RestorePoint.NEWEST, false, _ -> true);
+      return SelectedMessages.read(archive, all, temporary, ProgressListener.NONE);
+    }
+  }
 }
