@@ -459,7 +459,12 @@ final class LocalJobsTest {
     queues.enqueue("mails", "mail");
     queues.enqueue("mails", "later");
 
-    listen((payload, job) -> refusals.set(ran.size() == 2 ? 3 : 0));
+    CountDownLatch declared = new CountDownLatch(1); // the other listeners' queues need room
+    listen((payload, job) -> {
+      declared.await();
+      refusals.set(ran.size() == 2 ? 3 : 0);
+    });
+    declared.countDown();
 
     soon().until(() -> count(store, "mails") == 0);
     assertThat(ran).containsExactly("earlier", "mail", "later");
