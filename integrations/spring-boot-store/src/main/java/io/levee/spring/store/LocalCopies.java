@@ -155,6 +155,13 @@ final class LocalCopies {
                 .findFirst());
   }
 
+  /** Returns whether the row has a current mark. The commit fails if that changes. */
+  boolean isMarked(StoreTransaction transaction, JobRow row) {
+    return transaction
+        .get(marksOf(row.destination()), Bytes.utf8(row.id()))
+        .equals(Optional.of(Bytes.utf8(owner.get())));
+  }
+
   Optional<Mark> markAt(String id, Destination destination) {
     Bytes key = Bytes.utf8(id);
     return markCount(destination) == 0

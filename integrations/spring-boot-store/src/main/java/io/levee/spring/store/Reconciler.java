@@ -257,7 +257,7 @@ final class Reconciler {
           }
           failed.remove(task);
         } catch (RuntimeException e) {
-          if (!(e instanceof StoreException s && s.code() == StoreException.Code.CONFLICT)) {
+          if (!isConflict(e)) {
             failure = e;
           }
         }
@@ -414,18 +414,34 @@ final class Reconciler {
     if (marks.isEmpty()) {
       return;
     }
-    StoreTransaction transaction = store.begin();
     List<JobRow> rows = database.transact(() -> table.load(marks.keySet()));
+    while (true) {
+      try {
+        copy(rows, marks);
+        break;
+      } catch (StoreException e) {
+        if (!isConflict(e)) { // else a row has got its copy, and the others must not wait
+          throw e;
+        }
+      }
+    }
+    audit.dropCancelled(rows);
+  }
+
+  /** A copy that has come meanwhile may have been deleted or moved, which must not be undone. */
+  private void copy(List<JobRow> rows, Map<String, Optional<Mark>> marks) {
+    StoreTransaction transaction = store.begin();
     for (JobRow row : rows) {
       Optional<Mark> mark = marks.get(row.id());
-      // A copy that has come meanwhile may have been deleted or moved, which must not be undone.
-      if (!isMarkOf(mark, row.destination())
-          && !isMarkOf(copies.markAt(row.id(), row.destination()), row.destination())) {
+      if (!isMarkOf(mark, row.destination()) && !copies.isMarked(transaction, row)) {
         mark.ifPresent(stale -> copies.drop(transaction, row.id(), stale.destination()));
         copies.put(transaction, row);
       }
     }
     LocalCopies.commit(transaction);
-    audit.dropCancelled(rows);
+  }
+
+  private static boolean isConflict(RuntimeException failure) {
+    return failure instanceof StoreException e && e.code() == StoreException.Code.CONFLICT;
   }
 }
