@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
@@ -77,13 +78,11 @@ final class ListenerFeaturesTest {
           long start = System.currentTimeMillis();
           long backoff = Duration.ofHours(7).toMillis();
           queues(context).enqueue("patient", "x");
-          List<WaitingRetry> waiting =
-              soon()
-                  .until(
-                      () ->
-                          store(context).delays().retries(Destination.queue("patient"), 1).items(),
-                      all -> all.stream().anyMatch(it -> it.message().redeliveries() == 2));
-          assertThat(waiting.get(0).dueAtMillis() - backoff)
+          Callable<List<WaitingRetry>> waiting =
+              () -> store(context).delays().retries(Destination.queue("patient"), 1).items();
+          soon()
+              .until(waiting, all -> all.stream().anyMatch(it -> it.message().redeliveries() == 2));
+          assertThat(waiting.call().getFirst().dueAtMillis() - backoff)
               .isBetween(start, System.currentTimeMillis() + 1);
           awaitSeen(1, 2);
         });
@@ -156,6 +155,7 @@ final class ListenerFeaturesTest {
 
           Queues.enqueueUnchecked(store(context), "numbers", "seven");
           soon().until(() -> count(store(context), "numbers") == 0);
+          store(context).flush(); // a commit shows in one destination after the other
           assertThat(store(context).deadLetters().list("failed", 0, 9).items())
               .singleElement()
               .satisfies(letter -> assertThat(letter.reason()).contains("Cannot read"))

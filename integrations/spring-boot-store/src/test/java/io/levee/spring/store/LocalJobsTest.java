@@ -389,6 +389,7 @@ final class LocalJobsTest {
 
     soon().until(() -> count(store, "jobs") == 2);
     assertThat(stored("jobs")).containsExactly("throws", "marks");
+    store.flush(); // a commit shows in one queue after the other
     assertThat(stored("out")).containsExactly("callback throws", "returns");
     assertThat(ran).containsExactly("throws", "marks", "callback throws", "returns");
     awaitRetries("jobs", 2);
@@ -424,6 +425,7 @@ final class LocalJobsTest {
     start();
     listen((payload, job) -> send("attempt " + job.attempt()));
     soon().until(() -> count(store, "parallel") == 0);
+    store.flush(); // a commit shows in one queue after the other
     assertThat(stored("out")).containsExactly("declares the queue", "attempt 1");
   }
 

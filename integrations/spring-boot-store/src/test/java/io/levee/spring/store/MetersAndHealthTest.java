@@ -124,6 +124,8 @@ final class MetersAndHealthTest {
 
           awaitGauge(meters, "dead.letters", "orders", 1);
           awaitGauge(meters, "depth", "later", 2);
+          awaitGauge(meters, "oldest.age", "orders", 0); // a queue's last gauge
+          soon().until(() -> gauge(meters, "oldest.age", "later") > 0);
           network.callers.clear();
           assertThat(gauge(meters, "depth", "orders")).isZero();
           assertThat(gauge(meters, "delayed", "orders")).isOne();

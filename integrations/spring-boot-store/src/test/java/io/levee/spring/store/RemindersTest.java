@@ -37,8 +37,9 @@ final class RemindersTest {
 
       MessageStore store = context.getBean(MessageStore.class);
       Destination queue = Destination.queue("reminders");
-      List<DelayedJob> delayed = store.delays().jobs(queue, 10).items();
-      assertThat(delayed).hasSize(1);
+      // The start's sweep can copy the cancelled job, and then drops it.
+      List<DelayedJob> delayed =
+          await().until(() -> store.delays().jobs(queue, 10).items(), jobs -> jobs.size() == 1);
       commit(store, tx -> tx.runJobNow(queue, delayed.get(0).key()));
 
       JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);

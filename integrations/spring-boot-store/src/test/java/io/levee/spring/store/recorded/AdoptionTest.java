@@ -71,7 +71,8 @@ final class AdoptionTest {
   private static final String PAUSED = "levee.listener.auto-startup=false";
   private static final long DAY = Duration.ofDays(1).toMillis();
 
-  private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+  private final String url =
+      "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=60000";
   private final JdbcTemplate database =
       new JdbcTemplate(new DriverManagerDataSource(url, "sa", ""));
   private final long tomorrow = System.currentTimeMillis() + DAY;
