@@ -85,7 +85,7 @@ final class KeyTest extends KeyContract {
     for (int round = 0; round < 2; round++) {
       a.queues.enqueue("work", "cancelled", LATER);
       assertThat(b.queues.cancel("work", "key")).isTrue();
-      a.awaitHeartbeats(5); // fewer than its pages, and enough beside a full comparison
+      a.awaitHeartbeats(3);
       assertThat(a.delayed("work")).isZero();
     }
   }
