@@ -6,7 +6,7 @@
 
   <groupId>io.levee</groupId>
   <artifactId>levee-parent</artifactId>
-  <version>2.0.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Levee</name>

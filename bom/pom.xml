@@ -7,7 +7,7 @@
   <!-- No parent, so that importing this manages the versions of Levee's libraries and nothing else. -->
   <groupId>io.levee</groupId>
   <artifactId>levee-bom</artifactId>
-  <version>2.0.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Levee BOM</name>

@@ -14,7 +14,7 @@
 
   <groupId>io.levee</groupId>
   <artifactId>levee-example-spring-boot</artifactId>
-  <version>2.0.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <name>Levee example with Spring Boot</name>
   <description>An application with an embedded broker whose messages survive restarts.</description>
 
@@ -31,7 +31,7 @@
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-spring-boot-starter</artifactId>
-      <version>2.0.0</version>
+      <version>3.0.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -67,7 +67,7 @@
         <configuration>
           <java>
             <googleJavaFormat>
-              <version>2.0.0</version>
+              <version>3.0.0-SNAPSHOT</version>
             </googleJavaFormat>
           </java>
         </configuration>

@@ -14,7 +14,7 @@
 
   <groupId>io.levee</groupId>
   <artifactId>levee-example-spring-service</artifactId>
-  <version>2.0.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <name>Levee example of a Spring service</name>
   <description>A service with JPA and PostgreSQL that books each order exactly once.</description>
 
@@ -31,7 +31,7 @@
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-store-spring-boot-starter</artifactId>
-      <version>2.0.0</version>
+      <version>3.0.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -94,7 +94,7 @@
         <configuration>
           <java>
             <googleJavaFormat>
-              <version>2.0.0</version>
+              <version>3.0.0-SNAPSHOT</version>
             </googleJavaFormat>
           </java>
         </configuration>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.levee</groupId>
     <artifactId>levee-parent</artifactId>
-    <version>2.0.0</version>
+    <version>3.0.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
