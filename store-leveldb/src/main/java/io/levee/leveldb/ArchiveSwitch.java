@@ -30,23 +30,34 @@ public final class ArchiveSwitch {
   private ArchiveSwitch() {}
 
   /**
-   * Throws if the store has an archive, and {@code options} neither name one nor switch it off. An
-   * engine that keeps its log is a tool's, whose commits the next opening archives.
+   * Returns why the store must not start with the archive settings in {@code options}. It changes
+   * nothing, so a read-only engine of a stopped store gives the same answer.
+   *
+   * @param directory the store's, if it has one of its own
    */
+  public static Optional<String> refusal(
+      Engine engine, StoreOptions options, Optional<Path> directory) {
+    if (options.archive().isPresent()
+        || options.endsArchive()
+        || ToolStamps.arePossible(engine) // the next opening archives a tool's commits
+        || stampedHead(engine).isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("The store%s has an archive%s, but none is configured. Set it again. To switch it off,"
+                + " as you must for a copy of the store's files, start once with"
+                + " archiveDirectory=none (LEVEE_ARCHIVE_DIRECTORY, levee.archive.directory,"
+                + " --archive, the chart's archive.switchOff), or with StoreOptions.withoutArchive().")
+            .formatted(
+                directory.map(path -> " in " + path).orElse(""),
+                directory.flatMap(ArchiveHint::read).map(path -> " in " + path).orElse("")));
+  }
+
+  /** Throws the {@link #refusal}, if there is one. */
   public static void require(Engine engine, StoreOptions options, Optional<Path> directory) {
-    if (options.archive().isEmpty()
-        && !options.endsArchive()
-        && !ToolStamps.arePossible(engine)
-        && stampedHead(engine).isPresent()) {
-      throw new StoreException(
-          StoreException.Code.DIRECTORY_UNUSABLE,
-          ("The store%s has an archive%s, but none is configured. Set it again. To switch it off,"
-                  + " as you must for a copy of the store's files, start once with"
-                  + " archiveDirectory=none (LEVEE_ARCHIVE_DIRECTORY, levee.archive.directory,"
-                  + " --archive, the chart's archive.switchOff), or with StoreOptions.withoutArchive().")
-              .formatted(
-                  directory.map(path -> " in " + path).orElse(""),
-                  directory.flatMap(ArchiveHint::read).map(path -> " in " + path).orElse("")));
+    Optional<String> refusal = refusal(engine, options, directory);
+    if (refusal.isPresent()) {
+      throw new StoreException(StoreException.Code.DIRECTORY_UNUSABLE, refusal.get());
     }
   }
 
