@@ -15,7 +15,7 @@ import org.apache.activemq.util.MarshallingSupport;
 /**
  * Reads or writes one property, and leaves the bytes of the others as they are. ActiveMQ's own
  * methods decode and encode them all, which damages text outside the Basic Multilingual Plane, and
- * fails if one is malformed. Names must be ASCII.
+ * fails if one is malformed.
  */
 public final class RawProperties {
 
@@ -49,9 +49,14 @@ public final class RawProperties {
     };
   }
 
+  static boolean has(Message message, String name) throws IOException {
+    ByteSequence marshalled = message.getMarshalledProperties();
+    return marshalled == null ? message.getProperty(name) != null : find(marshalled, name) != null;
+  }
+
   /** Removes the property if {@code value} is null. It comes first, where it can always be read. */
   public static void set(Message message, String name, Object value) throws IOException {
-    if (value == null && get(message, name) == null) {
+    if (value == null && !has(message, name)) {
       return;
     }
     message.beforeMarshall(null);
@@ -84,7 +89,7 @@ public final class RawProperties {
   }
 
   private static Entry find(ByteSequence marshalled, String name) {
-    ByteBuffer wanted = ByteBuffer.wrap(name.getBytes(StandardCharsets.US_ASCII));
+    ByteBuffer wanted = ByteBuffer.wrap(name.getBytes(StandardCharsets.UTF_8));
     ByteBuffer in = buffer(marshalled);
     try {
       for (int left = in.getInt(); left > 0; left--) {
