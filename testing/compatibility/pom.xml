@@ -16,8 +16,6 @@
   <description>Tests that stored data, the Java API and public names stay compatible.</description>
 
   <properties>
-    <baseline.ratis.version>3.3.0</baseline.ratis.version>
-    <baseline.rocksdb.version>10.2.1</baseline.rocksdb.version>
     <levee.module.name>io.levee.compatibility</levee.module.name>
   </properties>
 
@@ -160,65 +158,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <!-- The libraries that decide what the baseline sends and stores. -->
-          <execution>
-            <id>baseline-libraries</id>
-            <phase>process-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/baseline-libraries</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.ratis</groupId>
-                  <artifactId>ratis-client</artifactId>
-                  <version>${baseline.ratis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.ratis</groupId>
-                  <artifactId>ratis-common</artifactId>
-                  <version>${baseline.ratis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.ratis</groupId>
-                  <artifactId>ratis-grpc</artifactId>
-                  <version>${baseline.ratis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.ratis</groupId>
-                  <artifactId>ratis-metrics-api</artifactId>
-                  <version>${baseline.ratis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.ratis</groupId>
-                  <artifactId>ratis-proto</artifactId>
-                  <version>${baseline.ratis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.ratis</groupId>
-                  <artifactId>ratis-server</artifactId>
-                  <version>${baseline.ratis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.ratis</groupId>
-                  <artifactId>ratis-server-api</artifactId>
-                  <version>${baseline.ratis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.rocksdb</groupId>
-                  <artifactId>rocksdbjni</artifactId>
-                  <version>${baseline.rocksdb.version}</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -13,7 +13,12 @@ import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import io.levee.testkit.process.Launcher;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
@@ -107,6 +112,34 @@ class BookOrdersTest {
     assertThat(run()).isEmpty();
 
     assertThat(state()).isEmpty();
+  }
+
+  /** The store, the database and the transaction log that 2.0.0 has left at a step of a commit. */
+  @ParameterizedTest
+  @CsvSource({"after-prepare, 1, false", "commit, 1, true", "after-commit, 0, true"})
+  void aTransactionOfAnEarlierReleaseEndsAsItsLogHasDecided(
+      String step, int inDoubt, boolean decided) throws Exception {
+    Path recording =
+        Path.of("../testing/compatibility/src/test/resources/services/narayana-4e255ec.zip");
+    try (FileSystem zip = FileSystems.newFileSystem(recording);
+        Stream<Path> files = Files.walk(zip.getPath(step))) {
+      for (Path file : files.skip(1).toList()) {
+        Files.copy(file, directory.resolve(zip.getPath(step).relativize(file).toString()));
+      }
+    }
+    assertThat(bookingsInDoubt()).isEqualTo(inDoubt);
+
+    String output = Launcher.testJvm(List.of(), RecordedBookOrders.class).directory(directory).run();
+
+    assertThat(output.lines().filter(line -> line.contains("booked: ")))
+        .containsExactlyElementsOf(
+            decided ? List.of("booked: 2 pears") : List.of("booked: 3 apples", "booked: 2 pears"));
+    assertThat(state())
+        .containsExactly(
+            "booking 1: 3 apples",
+            "booking 2: 2 pears",
+            "invoices: invoice for 3 apples",
+            "invoices: invoice for 2 pears");
   }
 
   @Test

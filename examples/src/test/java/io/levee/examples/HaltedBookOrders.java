@@ -29,7 +29,7 @@ final class HaltedBookOrders {
   }
 
   /** {@code real}, and what it hands out, up to the call of {@code method}. */
-  private static <T> T haltingAt(String method, Class<T> type, T real) {
+  static <T> T haltingAt(String method, Class<T> type, T real) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),

@@ -61,7 +61,7 @@ final class ManualExamplesTest {
   /** The examples in the compatibility gate's baseline, without its deliberate breaks. */
   static List<JavaExample> releasedExamples() throws IOException {
     Path gate = MarkdownPage.ROOT.resolve("testing/compatibility/src/test/resources");
-    Path root = gate.resolve("manual/0432d9b");
+    Path root = gate.resolve("manual/4e255ec");
     List<String> breaks = Files.readAllLines(gate.resolve("breaks.txt"));
     List<MarkdownPage> pages = new ArrayList<>();
     try (Stream<Path> recorded = Files.walk(root)) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Locates the recorded files. The working directory must be this module's. */
 public final class Resources {
   /** The commit of the release whose programs must keep working, and whose brokers upgrade. */
-  public static final String BASELINE = "0432d9b";
+  public static final String BASELINE = "4e255ec";
 
   private Resources() {}
 

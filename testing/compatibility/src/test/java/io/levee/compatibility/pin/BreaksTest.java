@@ -23,8 +23,8 @@ class BreaksTest {
   @Test
   void everyBreakHasItsStepInTheChangelog() throws IOException {
     String changelog = Files.readString(Path.of("../../CHANGELOG.md"));
-    assertThat(Breaks.listed().stepsMissingFrom(changelog, "2.0.0"))
-        .as("Steps of breaks.txt that CHANGELOG.md lacks under 2.0.0, Breaks")
+    assertThat(Breaks.listed().stepsMissingFrom(changelog, "3.0.0"))
+        .as("Steps of breaks.txt that CHANGELOG.md lacks under 3.0.0, Breaks")
         .isEmpty();
   }
 

@@ -24,6 +24,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import io.levee.store.Destination;
+import io.levee.micrometer.QueueMeters;
+import io.levee.micrometer.PauseMeters;
+import io.levee.micrometer.ConnectionPoolMeters;
+import io.levee.store.ConnectionPoolStatus;
 import java.util.stream.Stream;
 
 /** Observes the Micrometer meters, the error codes and the Spring properties. */
@@ -33,15 +39,29 @@ final class LibraryPins {
   private LibraryPins() {}
 
   static List<String> meters(Path scratch) {
+    List<String> pins = new ArrayList<>();
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     try (MessageStore store = LevelDbMessageStore.open(scratch, Fixture.OPTIONS)) {
       new StoreMeters(store).bindTo(registry);
+      store.declare(Destination.queue("orders"));
+      try (QueueMeters queues = new QueueMeters(store)) {
+        queues.bindTo(registry);
+        pins.addAll(meters(registry)); // the close removes them
+      }
     }
+    new PauseMeters(() -> Optional.of(Set.of("queue://orders")), List.of()).bindTo(registry);
+    registry.get("levee.paused.destinations").gauge().value(); // adds the destination's gauge
+    new ConnectionPoolMeters("shop", () -> new ConnectionPoolStatus(1, 0, 0, 0, 0)).bindTo(registry);
     new ReplicaMeters(Optional::empty, List.of()).bindTo(registry);
     new ArchiveMeters(Optional::empty, List.of()).bindTo(registry);
     new FlowControlMeters(Optional::empty, List.of()).bindTo(registry);
     new QuotaMeters(Map.of("queue://orders", 1L), Map::of, List.of()).bindTo(registry);
     new XaRecoveryMeters(() -> new XaRecoveryStatus(List.of(), 0, List.of())).bindTo(registry);
+    pins.addAll(meters(registry));
+    return pins;
+  }
+
+  private static List<String> meters(SimpleMeterRegistry registry) {
     List<String> pins = new ArrayList<>();
     for (Meter meter : registry.getMeters()) {
       Meter.Id id = meter.getId();

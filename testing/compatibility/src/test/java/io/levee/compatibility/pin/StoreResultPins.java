@@ -44,6 +44,7 @@ final class StoreResultPins {
     observer.rarerStates();
     observer.delayedJobs();
     observer.repairWithLosses();
+    observer.skip();
     return observer.pins;
   }
 
@@ -91,11 +92,16 @@ final class StoreResultPins {
     observe("xa show", "xa", "show", broker, "7:6669727374:01");
   }
 
-  /** Fields that appear only with delayed jobs, parts, migration notes or an older encoding. */
+  /** Fields that appear only with delayed jobs, parts, priorities, filters, migration notes or an older encoding. */
   private void rarerStates() throws IOException {
     export(unpack("directories/delays-1").resolve("store"));
     export(unpack("directories/migration-notes-1"));
 
+    export(unpack("directories/priorities-1-4e255ec").resolve("store"));
+    Path partial = scratch.resolve("partial.jsonl");
+    Path deliveries = unpack("directories/deliveries-1-4e255ec").resolve("broker");
+    observe("export", "export", deliveries, partial, "--in-doubt=commit", "--destination=parked", "--contains=alert");
+    observeRecords(partial);
     Path parts = unpack("directories/broker-state-2");
     observe("xa list with parts", "xa", "list", parts);
     observe("xa show with parts", "xa", "show", parts, "7:696e207061727473:01");
@@ -148,6 +154,15 @@ final class StoreResultPins {
     fields.stream().filter(pin -> !pin.endsWith(": NULL")).forEach(pins::add);
   }
 
+  private void skip() throws IOException {
+    Path broker = scratch.resolve("skip");
+    Fixture fixture = new Fixture("format-2", "broker", "closed");
+    fixture.copyTo(broker);
+    fixture.makeWritable(broker);
+    // No record has this key, so nothing is set aside.
+    pins.addAll(JsonPins.fields("skip", LeveeCommand.runExpecting(1, "skip", broker, "00", "--json")));
+  }
+
   private Path unpack(String archive) throws IOException {
     Path copy = scratch.resolve(archive);
     Archives.unpack(Resources.path(archive + ".zip"), copy);
@@ -155,7 +170,7 @@ final class StoreResultPins {
   }
 
   private Path export(Path store) throws IOException {
-    Path export = scratch.resolve(store.getFileName() + ".jsonl");
+    Path export = Files.createTempDirectory(scratch, "export").resolve("all.jsonl");
     observe("export", "export", store, export, "--in-doubt=rollback");
     observeRecords(export);
     return export;

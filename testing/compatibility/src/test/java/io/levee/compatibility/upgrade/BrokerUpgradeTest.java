@@ -91,7 +91,7 @@ final class BrokerUpgradeTest {
     assertOnlyTheScheduledMessageIsLeft(moved);
   }
 
-  /** The baseline leaves KahaDB as it was, with messages that clients have since consumed. */
+  /** The baseline has retired KahaDB, which holds messages that clients have since consumed. */
   @ParameterizedTest(name = "killed: {0}")
   @ValueSource(booleans = {false, true})
   void aMigratedBrokerKeepsItsWorkAndItsArchive(boolean killed) throws Exception {
@@ -103,7 +103,7 @@ final class BrokerUpgradeTest {
       await().ignoreException(StoreException.class).until(this::hasBase);
       workAndEnd(old, killed);
     }
-    assertThat(data().resolve("kahadb/db-1.log")).isRegularFile();
+    assertThat(data().resolve("kahadb/db-1.log.retired")).isRegularFile();
 
     assertThatThrownBy(plain()::start).hasStackTraceContaining("has an archive");
     try (TestBroker upgraded = migrating().start()) {

@@ -31,10 +31,7 @@ record Release(String name, List<Path> entries) {
     return new Release("this build", entries);
   }
 
-  /**
-   * The recorded jars of the baseline, with its Ratis and RocksDB, and otherwise this build's
-   * libraries and broker launcher.
-   */
+  /** The recorded jars of the baseline, with this build's libraries and broker launcher. */
   static Release baseline(Path scratch) throws IOException, URISyntaxException {
     Path jars = Resources.path("jars/" + Resources.BASELINE);
     List<Path> entries = new ArrayList<>();
@@ -47,29 +44,19 @@ record Release(String name, List<Path> entries) {
     copyPackage(TestCluster.class, scratch);
     copyPackage(Release.class, scratch);
     entries.add(scratch);
-    Map<String, Path> libraries = new LinkedHashMap<>();
     for (Path entry : current().entries()) {
       if (isLibrary(entry)) {
-        libraries.put(artifact(entry), entry);
+        entries.add(entry);
       }
     }
-    try (Stream<Path> own = Files.list(Path.of("target", "baseline-libraries"))) {
-      own.forEach(jar -> libraries.put(artifact(jar), jar.toAbsolutePath()));
-    }
-    entries.addAll(libraries.values());
     assertThat(entries.stream().map(entry -> entry.getFileName().toString()))
-        .as("A baseline must run on its own Ratis and RocksDB. Name them in the POM.")
+        .as("Ratis and RocksDB decide what the baseline sends and stores. If this build has newer ones,"
+ + " copy the baseline's in the POM, and put them on this class path.")
         .containsAll(
             Files.readAllLines(jars.resolve("libraries.txt")).stream()
                 .filter(library -> library.matches("(ratis|rocksdbjni)-.*"))
                 .toList());
     return new Release(Resources.BASELINE, entries);
-  }
-
-  /** Equal for all versions of a jar of Ratis or RocksDB. */
-  private static String artifact(Path jar) {
-    String name = jar.getFileName().toString();
-    return name.matches("(ratis|rocksdbjni)-.*") ? name.replaceFirst("-\\d.*", "") : jar.toString();
   }
 
   private static void copyPackage(Class<?> member, Path target)

@@ -2,7 +2,11 @@ package io.levee.spring.store.recorded;
 
 import io.levee.spring.store.QueueListener;
 import io.levee.spring.store.QueueTemplate;
+import io.levee.spring.store.JobOptions;
+import io.levee.store.Bytes;
 import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.StoreTransaction;
 import io.levee.store.MessageStore;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,6 +27,8 @@ class ServiceRecorder {
   /** Relative, because the transaction log of 1.2.0 records it. */
   static final String URL = "jdbc:h2:./shop;WRITE_DELAY=0";
 
+  static final String APPLICATION = "spring.application.name=shop";
+
   static final Instant FAR_AWAY = Instant.parse("3000-01-01T00:00:00Z");
 
   private final ApplicationContext beans;
@@ -40,9 +46,13 @@ class ServiceRecorder {
         .run();
   }
 
+  /** The argument is {@code closed} or {@code killed}. */
   public static void main(String[] args) throws Exception {
-    try (var context = start(ServiceRecorder.class, "levee.listener.backoff=1h")) {
+    try (var context = start(ServiceRecorder.class, APPLICATION, "levee.listener.backoff=1h")) {
       context.getBean(ServiceRecorder.class).leaveJobs();
+      if (args[0].equals("killed")) {
+        Runtime.getRuntime().halt(0);
+      }
     }
   }
 
@@ -56,9 +66,22 @@ class ServiceRecorder {
     queues.enqueueAt("delayed", "far away", FAR_AWAY);
     queues.enqueue("retried", "retry");
     queues.enqueue("hopeless", "dead");
+    JobOptions options = JobOptions.DEFAULT;
+    queues.enqueue("reminders", "keyed", options.withKey("order-17").withDueTime(FAR_AWAY));
+    queues.enqueue("ranked", "low", options.withPriority(JobOptions.Priority.LOW));
+    queues.enqueue("ranked", "normal", options.withKey("due").withHeader("language", "de"));
+    queues.enqueue("ranked", "high", options.withPriority(JobOptions.Priority.HIGH));
     MessageStore store = beans.getBean(MessageStore.class);
     await(() -> store.delays().retryCount(Destination.queue("retried")) == 1);
     await(() -> store.deadLetters().list("failed", 0, 1).items().size() == 1);
+    StoreTransaction withoutRow = store.begin();
+    withoutRow.enqueue(Destination.queue("retried"), Message.of(Bytes.EMPTY, Bytes.utf8("adopted")));
+    withoutRow.commit();
+    await(() -> count("levee_adopted") == 1 && count("levee_jobs where attempts = 1") == 3);
+  }
+
+  private int count(String rows) {
+    return beans.getBean(JdbcTemplate.class).queryForObject("select count(*) from " + rows, Integer.class);
   }
 
   static void await(BooleanSupplier condition) throws InterruptedException {
