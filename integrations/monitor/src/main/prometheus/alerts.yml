@@ -4,11 +4,10 @@
 groups:
   - name: levee
     rules:
-      # One series per node, with its cluster_id. Levee 1.0.0 reports none, so a job with such a node counts as one cluster.
+      # One series per node, with its cluster_id.
       - record: levee:node:members
         expr: >-
           levee_replica_members * ignoring (broker_name, cluster_id) group_left (cluster_id) levee_broker_info
-          unless on (job, namespace, cluster) (levee_replica_members unless levee_standby)
           or ignoring (cluster_id) levee_replica_members > 0
       # Counts by name, because a replaced pod has a new address. A cluster counts once, so that it can shrink.
       - record: levee:brokers:count

@@ -54,14 +54,15 @@ final class AlertRulesTest {
       return this;
     }
 
-    /** Levee 1.0.0 reports neither its name nor its cluster. */
-    Target oldNode(int members, boolean active) {
-      return has("levee_replica_members", members).has("levee_active", active ? 1 : 0);
+    /** A node that reports neither its name nor its cluster yet. */
+    Target unnamedNode(int members, boolean active) {
+      return has("levee_replica_members", members)
+          .has("levee_active", active ? 1 : 0)
+          .has("levee_standby", active ? 0 : 1);
     }
 
     Target node(String cluster, int members, boolean active) {
-      return oldNode(members, active)
-          .has("levee_standby", active ? 0 : 1)
+      return unnamedNode(members, active)
           .has("levee_broker_info{broker_name='mq',cluster_id='" + cluster + "'}", 1);
     }
 
@@ -134,10 +135,7 @@ final class AlertRulesTest {
   void routineChangesFireNothing() throws Exception {
     cluster("replaced", STAYS, STAYS, VANISHES);
     new Target("a/new-address", "_x23 0x20").node("replaced", 3, false);
-    new Target("a/joining", STAYS).oldNode(0, false).has("levee_standby", 1);
-    new Target("upgrade/1", STAYS).oldNode(3, true);
-    new Target("upgrade/2", STAYS).node("u", 3, false);
-    new Target("upgrade/3", STAYS).node("u", 3, false);
+    new Target("a/joining", STAYS).unnamedNode(0, false);
     new Target("names/1", STAYS).single("one", true, false);
     new Target("names/2", STAYS).single("two", false, true);
     new Target("surge/1", VANISHES).single("mq", true, false);
@@ -147,9 +145,9 @@ final class AlertRulesTest {
   }
 
   @Test
-  void lostMemberOfRelease100IsSeen() throws Exception {
-    new Target("a/1", STAYS).oldNode(3, true);
-    new Target("a/2", STAYS).oldNode(3, false);
+  void lostMemberOfUnnamedNodesIsSeen() throws Exception {
+    new Target("a/1", STAYS).unnamedNode(3, true);
+    new Target("a/2", STAYS).unnamedNode(3, false);
 
     assertFiring("alertname='LeveeMemberMissing',namespace='a'");
   }
