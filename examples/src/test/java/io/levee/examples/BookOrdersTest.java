@@ -12,13 +12,11 @@ import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.testkit.ForkedJvm;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
-import io.levee.testkit.process.Launcher;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
@@ -33,6 +31,8 @@ import javax.sql.XAConnection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the example in child JVMs, because Narayana can be started only once per process. */
 @Tag("slow")
@@ -129,7 +129,8 @@ class BookOrdersTest {
     }
     assertThat(bookingsInDoubt()).isEqualTo(inDoubt);
 
-    String output = Launcher.testJvm(List.of(), RecordedBookOrders.class).directory(directory).run();
+    String output =
+        Launcher.testJvm(List.of(), RecordedBookOrders.class).directory(directory).run();
 
     assertThat(output.lines().filter(line -> line.contains("booked: ")))
         .containsExactlyElementsOf(

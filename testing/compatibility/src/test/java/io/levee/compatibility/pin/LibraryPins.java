@@ -5,11 +5,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.compatibility.fixture.Fixture;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.micrometer.ArchiveMeters;
+import io.levee.micrometer.ConnectionPoolMeters;
 import io.levee.micrometer.FlowControlMeters;
+import io.levee.micrometer.PauseMeters;
+import io.levee.micrometer.QueueMeters;
 import io.levee.micrometer.QuotaMeters;
 import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
 import io.levee.micrometer.XaRecoveryMeters;
+import io.levee.store.ConnectionPoolStatus;
+import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import io.levee.store.XaRecoveryStatus;
@@ -25,11 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import io.levee.store.Destination;
-import io.levee.micrometer.QueueMeters;
-import io.levee.micrometer.PauseMeters;
-import io.levee.micrometer.ConnectionPoolMeters;
-import io.levee.store.ConnectionPoolStatus;
 import java.util.stream.Stream;
 
 /** Observes the Micrometer meters, the error codes and the Spring properties. */
@@ -51,7 +51,8 @@ final class LibraryPins {
     }
     new PauseMeters(() -> Optional.of(Set.of("queue://orders")), List.of()).bindTo(registry);
     registry.get("levee.paused.destinations").gauge().value(); // adds the destination's gauge
-    new ConnectionPoolMeters("shop", () -> new ConnectionPoolStatus(1, 0, 0, 0, 0)).bindTo(registry);
+    new ConnectionPoolMeters("shop", () -> new ConnectionPoolStatus(1, 0, 0, 0, 0))
+        .bindTo(registry);
     new ReplicaMeters(Optional::empty, List.of()).bindTo(registry);
     new ArchiveMeters(Optional::empty, List.of()).bindTo(registry);
     new FlowControlMeters(Optional::empty, List.of()).bindTo(registry);

@@ -92,7 +92,10 @@ final class StoreResultPins {
     observe("xa show", "xa", "show", broker, "7:6669727374:01");
   }
 
-  /** Fields that appear only with delayed jobs, parts, priorities, filters, migration notes or an older encoding. */
+  /**
+   * Fields that appear only with delayed jobs, parts, priorities, filters, migration notes or an
+   * older encoding.
+   */
   private void rarerStates() throws IOException {
     export(unpack("directories/delays-1").resolve("store"));
     export(unpack("directories/migration-notes-1"));
@@ -100,7 +103,14 @@ final class StoreResultPins {
     export(unpack("directories/priorities-1-4e255ec").resolve("store"));
     Path partial = scratch.resolve("partial.jsonl");
     Path deliveries = unpack("directories/deliveries-1-4e255ec").resolve("broker");
-    observe("export", "export", deliveries, partial, "--in-doubt=commit", "--destination=parked", "--contains=alert");
+    observe(
+        "export",
+        "export",
+        deliveries,
+        partial,
+        "--in-doubt=commit",
+        "--destination=parked",
+        "--contains=alert");
     observeRecords(partial);
     Path parts = unpack("directories/broker-state-2");
     observe("xa list with parts", "xa", "list", parts);
@@ -160,7 +170,8 @@ final class StoreResultPins {
     fixture.copyTo(broker);
     fixture.makeWritable(broker);
     // No record has this key, so nothing is set aside.
-    pins.addAll(JsonPins.fields("skip", LeveeCommand.runExpecting(1, "skip", broker, "00", "--json")));
+    pins.addAll(
+        JsonPins.fields("skip", LeveeCommand.runExpecting(1, "skip", broker, "00", "--json")));
   }
 
   private Path unpack(String archive) throws IOException {

@@ -13,11 +13,9 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /** The class path of this build or of the baseline. */
@@ -50,8 +48,9 @@ record Release(String name, List<Path> entries) {
       }
     }
     assertThat(entries.stream().map(entry -> entry.getFileName().toString()))
-        .as("Ratis and RocksDB decide what the baseline sends and stores. If this build has newer ones,"
- + " copy the baseline's in the POM, and put them on this class path.")
+        .as(
+            "Ratis and RocksDB decide what the baseline sends and stores. If this build has newer ones,"
+                + " copy the baseline's in the POM, and put them on this class path.")
         .containsAll(
             Files.readAllLines(jars.resolve("libraries.txt")).stream()
                 .filter(library -> library.matches("(ratis|rocksdbjni)-.*"))

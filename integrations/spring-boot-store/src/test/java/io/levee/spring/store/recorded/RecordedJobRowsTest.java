@@ -137,7 +137,8 @@ final class RecordedJobRowsTest {
 
   private static void retryTheDeadLetter(MessageStore store) throws InterruptedException {
     Destination channel = Destination.deadLetterChannel("failed");
-    ServiceRecorder.await(() -> store.find(channel).filter(it -> it.messageCount() == 1).isPresent());
+    ServiceRecorder.await(
+        () -> store.find(channel).filter(it -> it.messageCount() == 1).isPresent());
     DeadLetter letter = store.deadLetters().list("failed", 0, 1).items().getFirst();
     assertThat(letter.reason()).contains("No such product");
     StoreTransaction retry = store.begin();

@@ -1,13 +1,13 @@
 package io.levee.spring.store.recorded;
 
+import io.levee.spring.store.JobOptions;
 import io.levee.spring.store.QueueListener;
 import io.levee.spring.store.QueueTemplate;
-import io.levee.spring.store.JobOptions;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
-import io.levee.store.StoreTransaction;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreTransaction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,13 +75,16 @@ class ServiceRecorder {
     await(() -> store.delays().retryCount(Destination.queue("retried")) == 1);
     await(() -> store.deadLetters().list("failed", 0, 1).items().size() == 1);
     StoreTransaction withoutRow = store.begin();
-    withoutRow.enqueue(Destination.queue("retried"), Message.of(Bytes.EMPTY, Bytes.utf8("adopted")));
+    withoutRow.enqueue(
+        Destination.queue("retried"), Message.of(Bytes.EMPTY, Bytes.utf8("adopted")));
     withoutRow.commit();
     await(() -> count("levee_adopted") == 1 && count("levee_jobs where attempts = 1") == 3);
   }
 
   private int count(String rows) {
-    return beans.getBean(JdbcTemplate.class).queryForObject("select count(*) from " + rows, Integer.class);
+    return beans
+        .getBean(JdbcTemplate.class)
+        .queryForObject("select count(*) from " + rows, Integer.class);
   }
 
   static void await(BooleanSupplier condition) throws InterruptedException {
