@@ -10,6 +10,7 @@ import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ReplicaOptions;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** The service that the store loads for replication. */
 public final class RatisProvider implements ReplicationProvider {
@@ -25,7 +26,7 @@ public final class RatisProvider implements ReplicationProvider {
   }
 
   @Override
-  public long detach(Path directory, StoreOptions options) {
-    return Detach.run(directory, options);
+  public long detach(Path directory, StoreOptions options, Consumer<String> onLoss) {
+    return Detach.run(directory, options, onLoss);
   }
 }

@@ -14,7 +14,10 @@ import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code levee cluster detach}. */
@@ -33,12 +36,13 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit status:",
       "  0  the directory holds a single store",
+      "  1  it does, but confirmed commits may be lost (only with --accept-loss)",
       "  2  invalid command line",
-      "  3  the command could not finish; it can be run again"
+      "  3  refused, or the command could not finish; it can be run again"
     })
 final class DetachCommand extends Subcommand {
 
-  record Report(String directory, long appliedEntries) {}
+  record Report(String directory, long appliedEntries, List<String> possibleLosses) {}
 
   @Parameters(
       paramLabel = "DIR",
@@ -46,11 +50,20 @@ final class DetachCommand extends Subcommand {
       description = "The node's directory, which contains 'store'.")
   private Path directory;
 
+  @Option(
+      names = "--accept-loss",
+      description = "Go on even if the Raft log may have lost its last confirmed commits.")
+  private boolean acceptsLoss;
+
   @Override
   public Integer call() throws IOException {
     StorePlace.in(directory, output::warn).requireNoBackup();
     RootGuard.requireOwn(directory);
-    long applied = Cluster.detach(directory, StoreOptions.DEFAULT);
+    List<String> losses = new ArrayList<>();
+    long applied =
+        acceptsLoss
+            ? Cluster.detach(directory, StoreOptions.DEFAULT, losses::add)
+            : Cluster.detach(directory, StoreOptions.DEFAULT);
     String text =
         hasStore()
             ? "Applied %s of the Raft log. %s is now the directory of a single store."
@@ -58,12 +71,13 @@ final class DetachCommand extends Subcommand {
             : "%s is no longer a node's directory. It has no store, because the node never joined."
                 .formatted(directory);
     output.print(
-        new Report(directory.toString(), applied),
+        new Report(directory.toString(), applied, losses),
         out -> {
           out.println(PlainText.of(text));
+          losses.forEach(loss -> out.println(PlainText.of("Commits may be lost: " + loss + ".")));
           out.println("Before you start it, remove all replication properties, TLS included.");
         });
-    return Exit.DONE;
+    return losses.isEmpty() ? Exit.DONE : Exit.BAD;
   }
 
   /** The argument can be the node's directory or its store. */

@@ -244,6 +244,7 @@ final class ClusterCommandTest {
     running.remove("a").close();
     send("b", "alone");
     running.remove("b").close();
+    assertThatALossIsRefusedOrReported(root.resolve("b"), root.resolve("damaged b"));
 
     assertThat(
             Levee.run("cluster", "detach", root.resolve("b"), "--json")
@@ -252,6 +253,23 @@ final class ClusterCommandTest {
                 .has("appliedEntries"))
         .isTrue();
     assertSingleStore(root.resolve("b"), 3);
+  }
+
+  private static void assertThatALossIsRefusedOrReported(Path node, Path copy) throws IOException {
+    try (Stream<Path> files = Files.walk(node)) {
+      for (Path file : files.toList()) {
+        Path target = Files.copy(file, copy.resolve(node.relativize(file)));
+        if (target.endsWith("levee.state")) {
+          Files.write(target, new byte[9]);
+        }
+      }
+    }
+
+    Levee.run("cluster", "detach", copy).assertRefused(3, "Nothing was changed", "--accept-loss");
+
+    var accepted = Levee.run("cluster", "detach", copy, "--accept-loss");
+    assertThat(accepted.status()).isOne();
+    assertThat(accepted.text()).contains("single store", "Commits may be lost");
   }
 
   @Test

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * again:
  *
  * <ol>
- *   <li>Read the log's tail, and refuse a damaged one.
+ *   <li>Read the log's tail, and refuse a damaged one. The caller decides on a possible loss.
  *   <li>Delete the term and the vote, so that the node no longer votes. The tail may hold entries
  *       that its cluster never commits, and a store that has them must not rejoin.
  *   <li>Apply the tail, and delete the {@link ReplicaKey}. Now the store opens as a single one.
@@ -50,7 +51,7 @@ public final class Detach {
   private Detach() {}
 
   /** As {@code Cluster.detach}. */
-  public static long run(Path path, StoreOptions options) {
+  public static long run(Path path, StoreOptions options, Consumer<String> onLoss) {
     try (ReplicaDirectory directory = ReplicaDirectory.lock(nodeDirectory(path))) {
       Identity identity = readIdentity(directory);
       Optional<RaftFiles> files =
@@ -61,7 +62,7 @@ public final class Detach {
       // A node that never got as far as marking a store has only its identity to lose.
       boolean mayBeMarked =
           files.isPresent() || (identity.founding().isPresent() && directory.hasStore());
-      long applied = mayBeMarked ? makeSingle(directory, files, options) : 0;
+      long applied = mayBeMarked ? makeSingle(directory, files, options, onLoss) : 0;
       directory.clearSetUp();
       directory.deleteIdentity();
       return applied;
@@ -111,7 +112,10 @@ public final class Detach {
 
   /** A node that has not finished joining has no {@code files}. */
   private static long makeSingle(
-      ReplicaDirectory directory, Optional<RaftFiles> files, StoreOptions options)
+      ReplicaDirectory directory,
+      Optional<RaftFiles> files,
+      StoreOptions options,
+      Consumer<String> onLoss)
       throws IOException {
     if (!directory.hasStore()) {
       throw new StoreException(
@@ -126,9 +130,11 @@ public final class Detach {
             view ->
                 files.ifPresent(raft ->
                     ReplicaStore.of(view)
-                        .ifPresent(store -> requireWholeTail(directory, raft, store))));
+                        .ifPresent(store -> requireWholeTail(directory, raft, store, onLoss))));
     try (Engine engine = opened.engine()) {
-      opened.report().warnings(directory.store()).forEach(log::warn);
+      // A node's store is not synced, so it is the Raft log that shows whether commits are lost.
+      (files.isPresent() ? opened.report().damage() : opened.report().warnings(directory.store()))
+          .forEach(log::warn);
       Optional<ReplicaStore> store = ReplicaStore.of(engine);
       long applied =
           store.isPresent() && files.isPresent() ? applyTail(files.get(), store.get()) : 0;
@@ -140,7 +146,7 @@ public final class Detach {
   }
 
   private static void requireWholeTail(
-      ReplicaDirectory directory, RaftFiles files, ReplicaStore store) {
+      ReplicaDirectory directory, RaftFiles files, ReplicaStore store, Consumer<String> onLoss) {
     long applied = store.applied().index();
     RaftLogScan scan;
     try {
@@ -153,7 +159,15 @@ public final class Detach {
             ? "entries %d to %d are missing or unreadable"
                 .formatted(applied + 1, scan.firstIndex() - 1)
             : scan.damageAfterLast();
-    Optional<NodeState> state = readState(files);
+    Optional<NodeState> state = Optional.empty();
+    String loss = "";
+    try {
+      state = files.readState();
+    } catch (IOException | IllegalArgumentException e) {
+      loss =
+          "%s is unreadable (%s), so the Raft log may have lost its last commits unnoticed"
+              .formatted(RaftFiles.STATE, e.getMessage());
+    }
     if (damage.isEmpty()) {
       damage = state.map(NodeState::forgotten).orElse("");
     }
@@ -165,24 +179,14 @@ public final class Detach {
         || Math.max(scan.lastIndex(), store.snapshot().index()) < Math.max(applied, stoppedAt)) {
       throw unusable(directory, "its Raft log is missing or ends too early", null);
     }
-    // Refusing would leave only a repair, which also drops the intact entries before this one.
     if (state.map(own -> own.tailOf(scan)).orElse(scan.tail()) != RaftLogScan.Tail.WHOLE) {
-      log.warn(
-          "The Raft log is unreadable after entry {}. A power cut does that to unconfirmed entries,"
-              + " but if the disk has failed, up to three confirmed commits are lost.",
-          scan.lastIndex());
+      loss =
+          ("the Raft log is unreadable after entry %d. A power cut does that to unconfirmed"
+                  + " entries, but if the disk has failed, up to three confirmed commits are lost")
+              .formatted(scan.lastIndex());
     }
-  }
-
-  private static Optional<NodeState> readState(RaftFiles files) {
-    try {
-      return files.readState();
-    } catch (IOException | IllegalArgumentException e) {
-      log.warn(
-          "Cannot read {}, so a shortened Raft log may go unnoticed: {}",
-          RaftFiles.STATE,
-          e.toString());
-      return Optional.empty();
+    if (!loss.isEmpty()) {
+      onLoss.accept(loss);
     }
   }
 

@@ -321,7 +321,7 @@ final class NodeLoop {
         && needed.files.peers().equals(List.of(node.self()))) {
       throw NodeErrors.refusal(
           ("The node's directory %s is unusable: %s. It is the only member, so run"
-                  + " 'levee cluster detach'. If that refuses, run 'levee repair' or restore a backup.")
+                  + " 'levee cluster detach'. If that refuses, do what it says or restore a backup.")
               .formatted(node.directory().root(), needed.getMessage()));
     }
     joining.restoreIdentity();

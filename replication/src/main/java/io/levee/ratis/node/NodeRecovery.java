@@ -46,8 +46,8 @@ final class NodeRecovery {
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final String ACCEPT_THE_LOSS =
-      "To accept the loss, stop all nodes, run 'levee cluster detach' on the one with the highest"
-          + " commit index that allows it, and start a new cluster from that store.";
+      "To accept the loss, stop all nodes, run 'levee cluster detach --accept-loss' on the one with"
+          + " the highest commit index that allows it, and start a new cluster from that store.";
 
   /** The recovery cannot go on now. The message says what it waits for. */
   private static final class Blocked extends Exception {

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -188,13 +189,11 @@ final class DetachTest {
   }
 
   @Test
-  void afterACrashATornLastEntryIsDropped() throws IOException {
+  void afterACrashATornLastEntryIsDroppedOnlyIfTheLossIsAccepted() throws IOException {
     forgetTheCleanStop();
     appendToLog(30, 1, 2, 3);
 
-    detach();
-
-    assertSingleStore();
+    assertNeedsAcceptance("unreadable after entry");
   }
 
   @Test
@@ -203,8 +202,27 @@ final class DetachTest {
     appendToLog(3, 1, 2, 3, 9, 9, 9, 9);
 
     assertFails(Code.CLUSTER_CONFIGURATION, () -> cluster.start("a"), "levee cluster detach");
-    detach();
 
+    assertNeedsAcceptance("unreadable after entry");
+  }
+
+  @Test
+  void withoutItsStateANodeCannotShowThatItsLogIsWhole() throws IOException {
+    Files.write(
+        raftFiles().segments().getFirst().file().resolveSibling(RaftFiles.STATE), new byte[9]);
+
+    assertNeedsAcceptance("levee.state is unreadable");
+  }
+
+  private void assertNeedsAcceptance(String reason) throws IOException {
+    Map<Path, Integer> before = contents();
+    assertFails(Code.DIRECTORY_UNUSABLE, this::detach, reason, "another node", "--accept-loss");
+    assertThat(contents()).isEqualTo(before);
+
+    List<String> losses = new ArrayList<>();
+    Cluster.detach(node, StoreOptions.DEFAULT, losses::add);
+
+    assertThat(losses).singleElement().asString().contains(reason);
     assertSingleStore();
   }
 

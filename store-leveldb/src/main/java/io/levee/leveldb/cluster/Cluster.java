@@ -7,6 +7,7 @@ import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterOptions;
 import java.nio.file.Path;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 
 /** Administration of a replicated store. */
 public final class Cluster {
@@ -31,10 +32,30 @@ public final class Cluster {
    *
    * @return the number of log entries that were applied
    * @throws StoreException {@code DIRECTORY_LOCKED} if the node is running, {@code
-   *     DIRECTORY_UNUSABLE} if this is not a node's directory
+   *     DIRECTORY_UNUSABLE} if this is not a node's directory, or if its Raft log is damaged or may
+   *     have lost confirmed commits
    */
   public static long detach(Path directory, StoreOptions options) {
-    return provider().detach(directory, options);
+    return detach(
+        directory,
+        options,
+        loss -> {
+          throw new StoreException(
+              Code.DIRECTORY_UNUSABLE,
+              ("Cannot detach %s: %s. Nothing was changed. Use another node's directory if you"
+                      + " can. Otherwise run 'levee cluster detach' with --accept-loss.")
+                  .formatted(directory, loss));
+        });
+  }
+
+  /**
+   * As {@link #detach(Path, StoreOptions)}, but also for a node that may have lost its last
+   * commits.
+   *
+   * @param onLoss is told why they may be lost, before anything changes. It throws to cancel.
+   */
+  public static long detach(Path directory, StoreOptions options, Consumer<String> onLoss) {
+    return provider().detach(directory, options, onLoss);
   }
 
   static ReplicationProvider provider() {

@@ -6,6 +6,7 @@ import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ReplicaOptions;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** What the replication module provides through {@link java.util.ServiceLoader}. */
 @Internal
@@ -18,5 +19,5 @@ public interface ReplicationProvider {
   ClusterAdmin admin(ClusterOptions options);
 
   /** As {@link Cluster#detach}. */
-  long detach(Path directory, StoreOptions options);
+  long detach(Path directory, StoreOptions options, Consumer<String> onLoss);
 }

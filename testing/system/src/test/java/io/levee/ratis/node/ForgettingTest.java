@@ -221,11 +221,11 @@ class ForgettingTest {
     ReplicaStatus stopped =
         cluster.awaitStatus(
             "b", own -> own.detail().contains("accept the loss") || own.leaderId().isPresent());
-    assertThat(stopped.detail()).contains(reason, "levee cluster detach");
+    assertThat(stopped.detail()).contains(reason, "levee cluster detach --accept-loss");
     assertThat(cluster.node("c").status().leaderId()).isEmpty();
 
     cluster.close();
-    Cluster.detach(cluster.directory("b"), StoreOptions.DEFAULT);
+    Cluster.detach(cluster.directory("b"), StoreOptions.DEFAULT, _ -> {});
     cluster.wipe("a");
     cluster.wipe("c");
     assertThat(bodies(cluster.startAll().awaitLeader().store(), "orders")).containsExactly(kept);
@@ -243,7 +243,7 @@ class ForgettingTest {
     cluster.close();
     assertThatThrownBy(() -> Cluster.detach(cluster.directory("a"), StoreOptions.DEFAULT))
         .isInstanceOf(StoreException.class);
-    Cluster.detach(cluster.directory("b"), StoreOptions.DEFAULT);
+    Cluster.detach(cluster.directory("b"), StoreOptions.DEFAULT, _ -> {});
     try (MessageStore single =
         LevelDbMessageStore.open(cluster.directory("b").resolve("store"), StoreOptions.DEFAULT)) {
       send(single, "orders", "after the detach");
