@@ -9,7 +9,7 @@ imagePullSecrets: []
 replicas: 3
 
 tls:
-  # Required: the secret with the key stores and the trust store.
+  # Required: the secret with the key stores and the trust store of the replication.
   secretName: ""
   # Its keys. Name one key store for all pods if its certificate has all their host names.
   keyStore: $(POD_NAME).p12
@@ -17,6 +17,18 @@ tls:
   # The secret with the password of both stores, if it is another one, and the password's key.
   passwordSecretName: ""
   passwordKey: password
+
+# Required: one of secretName and allowPlaintext, unless all connectors of your own config use TLS.
+clientTls:
+  # The secret with the certificate that clients see on port 61617. A broker reads it when it starts.
+  secretName: ""
+  # Its key with the PKCS #12 or JKS key store. This is the name that cert-manager uses.
+  keyStore: keystore.p12
+  # The secret with the key store's password, if it is another one, and the password's key.
+  passwordSecretName: ""
+  passwordKey: password
+  # Opens port 61616 without TLS. Logins and messages cross the network in plain text there.
+  allowPlaintext: false
 
 # Required: one of these, unless your own config has an authentication plug-in.
 auth:
@@ -97,7 +109,8 @@ podAnnotations:
 # Replaces files/activemq.xml: --set-file config=my-activemq.xml
 config: ""
 
-# The ports of that file's transport connectors.
+# The ports of that file's transport connectors. The chart adds 61617 for clientTls.secretName, and leaves out openwire if it has
+# neither your config nor clientTls.allowPlaintext.
 clientPorts:
   openwire: 61616
 

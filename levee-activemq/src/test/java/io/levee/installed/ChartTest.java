@@ -43,7 +43,8 @@ final class ChartTest {
   @Test
   void lintFindsNothing() throws Exception {
     String lint =
-        "helm lint --strict levee/deploy/chart --set image=i,tls.secretName=s,auth.secretName=a";
+        "helm lint --strict levee/deploy/chart --set image=i,tls.secretName=s,auth.secretName=a"
+            + ",clientTls.secretName=c";
 
     assertThat(new Terminal(home, home).output(lint)).contains("0 chart(s) failed");
   }
@@ -160,9 +161,50 @@ final class ChartTest {
     Files.writeString(home.resolve("plugins.xml"), plugins);
     String template =
         "helm template mq levee/deploy/chart --set image=i,tls.secretName=s"
-            + " --set-file config=plugins.xml";
+            + ",clientTls.allowPlaintext=true --set-file config=plugins.xml";
 
     assertThat(new Terminal(home, home).run(template).status()).isEqualTo(status);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "<transportConnector name='a' uri='amqp+nio+ssl://h:1'/>, 0",
+    "<transportConnector uri='ssl://h:1'/><!-- <transportConnector uri='tcp://h:2'/> -->, 0",
+    "<transportConnector uri='ssl://h:1'/><amq:transportConnector uri='stomp://h:2'/>, 1",
+    "<transportConnector uri='${uri}'/>, 1",
+    "<import resource='connectors.xml'/>, 1"
+  })
+  void anOwnConfigurationNeedsTlsOnEachConnector(String connectors, int status) throws Exception {
+    Files.writeString(home.resolve("connectors.xml"), connectors);
+    String template =
+        "helm template mq levee/deploy/chart --set image=i,tls.secretName=s"
+            + ",auth.allowAnonymous=true --set-file config=connectors.xml";
+
+    assertThat(new Terminal(home, home).run(template).status()).isEqualTo(status);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "clientTls.allowPlaintext=false | 61617",
+        "clientTls.allowPlaintext=true | 61616 61617",
+        "clientTls.allowPlaintext=true,clientTls.secretName= | 61616",
+        "clientPorts.own=61617 | 61617"
+      })
+  void thePlainPortIsOpenOnlyOnRequest(String values, String ports) throws Exception {
+    Manifest release = Manifest.render(home, "--set " + values);
+
+    assertThat(release.object("Service", "mq-0").list("spec", "ports"))
+        .map(port -> port.text("port"))
+        .containsExactly(ports.split(" ", -1));
+  }
+
+  /** With {@code --reuse-values}, the release has none of this chart's defaults. */
+  @Test
+  void theClientsCertificateNeedsOnlyItsSecretsName() throws Exception {
+    assertThat(Manifest.render(home, "--set clientTls.keyStore=null,clientTls.passwordKey=null"))
+        .isEqualTo(Manifest.render(home, ""));
   }
 
   @Test
@@ -175,13 +217,13 @@ final class ChartTest {
     List<Object> namespace = List.of(Map.of("podSelector", Map.of()));
     List<Object> peers = List.of(Map.of("podSelector", Map.of("matchLabels", labels)));
     assertThat(admitted(release))
-        .isEqualTo(Map.of(61700, peers, 61616, namespace, 5672, namespace, 9161, namespace));
+        .isEqualTo(Map.of(61700, peers, 61617, namespace, 5672, namespace, 9161, namespace));
 
     Files.writeString(
         home.resolve("policy.yaml"),
         ManualPage.in(home, "kubernetes.md").example("networkPolicy:"));
     Map<Integer, Object> named = admitted(Manifest.render(home, "-f policy.yaml"));
-    assertThat(named.get(61616)).asString().contains("shop");
+    assertThat(named.get(61617)).asString().contains("shop");
     assertThat(named.get(9161)).asString().contains("monitoring");
     assertThat(named).containsEntry(61700, peers);
 
@@ -219,7 +261,11 @@ final class ChartTest {
   void anOwnConfigurationArrivesUnchangedAndReplacesThePods() throws Exception {
     String own = "  <beans a=\"{{ b }}\">\n\t<!-- \\ ü: ${c} -->\n</beans>\n";
     Files.writeString(home.resolve("own.xml"), own);
-    Manifest release = Manifest.render(home, ANONYMOUS + " --set-file config=own.xml");
+    Manifest release =
+        Manifest.render(
+            home,
+            ANONYMOUS
+                + ",clientTls.secretName=,clientTls.allowPlaintext=true --set-file config=own.xml");
 
     assertThat(release.configuration()).isEqualTo(own);
     assertThat(pod(release)).isNotEqualTo(pod(Manifest.render(home, ANONYMOUS)));
@@ -326,13 +372,16 @@ final class ChartTest {
         "mq --set image=i,tls.secretName=s | Set auth.secretName",
         "mq --set image=i,tls.secretName=s,auth=null | Set auth.secretName",
         "mq --set image=i,tls.secretName=s,auth.secretName=a,config=own | has no effect",
-        "mq --set image=i,auth.secretName=a | Set tls.secretName",
-        "mq --set tls.secretName=s,auth.secretName=a | Set image",
+        "mq --set image=i,tls.secretName=s,auth.secretName=a | Set clientTls.secretName",
+        "mq --set image=i,tls.secretName=s,auth.secretName=a,clientTls=null | clientTls.allowPlaintext=true",
+        "mq --set image=i,tls.secretName=s,clientTls.secretName=c,config=own | clientTls.secretName has no effect",
+        "mq --set image=i,auth.secretName=a,clientTls.secretName=c | Set tls.secretName",
+        "mq --set tls.secretName=s,auth.secretName=a,clientTls.secretName=c | Set image",
         "mq --set image=i,tls.secretName=s,replicas=4 | replicas",
         "mq --set image=i,tls.secretName=s,electionTimeoutMillis=5 | electionTimeoutMillis",
-        "mq --set image=i,tls.secretName=s,auth.secretName=a,maintenance=mq-3 | maintenance names mq-3",
-        "mq --set image=i,tls.secretName=s,auth.secretName=a,replicas=5,maintenance=mq-5 | are mq-0 to mq-4",
-        "mq --set image=i,tls.secretName=s,auth.secretName=a,archive.switchOff=true,archive.claimName=c | contradict",
+        "mq --set image=i,tls.secretName=s,auth.secretName=a,clientTls.secretName=c,maintenance=mq-3 | maintenance names mq-3",
+        "mq --set image=i,tls.secretName=s,auth.secretName=a,clientTls.secretName=c,replicas=5,maintenance=mq-5 | are mq-0 to mq-4",
+        "mq --set image=i,tls.secretName=s,auth.secretName=a,clientTls.secretName=c,archive.switchOff=true,archive.claimName=c | contradict",
         "mq.east --set image=i,tls.secretName=s | The release name mq.east"
       })
   void badValuesAreRefusedByName(String arguments, String message) throws Exception {

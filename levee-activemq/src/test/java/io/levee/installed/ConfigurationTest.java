@@ -97,7 +97,9 @@ final class ConfigurationTest {
     "levee/deploy/chart/files/activemq.xml, 0.0.0.0"
   })
   void outsideTheStoreItSetsWhatActiveMqSets(String file, String host) throws Exception {
-    Configuration sample = new Configuration(zip.text(file));
+    Configuration sample =
+        new Configuration(
+            zip.text(file).replaceAll("(?s)<!-- clientTls.allowPlaintext: (.*?) -->", "$1"));
     String outside = "//broker/*[not(self::persistenceAdapter)]//@*[name() != 'xmlns']";
 
     assertThat(attributes(sample, outside))

@@ -85,6 +85,7 @@ record Container(Path directory, String pod, Manifest release) {
   private String source(String volume) {
     return switch (volume) {
       case "tls" -> "secret";
+      case "levee-client-tls" -> "mq-client-tls";
       case "config" -> "config";
       default -> volume + "-" + pod;
     };
@@ -119,7 +120,7 @@ record Container(Path directory, String pod, Manifest release) {
     }
     Manifest secret = variable.at("valueFrom", "secretKeyRef");
     if (secret.value() != null) {
-      String files = secret.text("name").equals("mq-login") ? "login" : "secret";
+      String files = secret.text("name").equals("mq-tls") ? "secret" : secret.text("name");
       return Files.readString(directory.resolve(files).resolve(secret.text("key")));
     }
     String value = (String) variable.at("value").value();

@@ -97,9 +97,14 @@ final class RollingRestart {
                 "export CA_PASSWORD=another PASSWORD='" + PASSWORD + "'",
                 deploy.example("pods=").replace("mq-2", "mq-2 mq-3 mq-4"),
                 keytool.substring(keytool.indexOf('\n')),
+                deploy.example("names="),
                 deploy.example("mkdir"),
-                "chmod 440 secret/* && chmod 755 secret"));
-    Path login = Files.createDirectory(directory.resolve("login"));
+                "mkdir mq-client-tls && cp secret/password mq-client-tls",
+                "cp clients.p12 mq-client-tls/keystore.p12",
+                "chmod 440 secret/* mq-client-tls/* && chmod 755 secret mq-client-tls"));
+    System.setProperty("javax.net.ssl.trustStore", directory + "/client-trust.p12");
+    System.setProperty("javax.net.ssl.trustStorePassword", "changeit");
+    Path login = Files.createDirectory(directory.resolve("mq-login"));
     Files.writeString(login.resolve("username"), "app");
     Files.writeString(login.resolve("password"), PASSWORD);
   }
@@ -109,13 +114,13 @@ final class RollingRestart {
     String url = ManualPage.in(home, "kubernetes.md").example("failover:");
     SteadySender sender =
         new SteadySender(
-            url.replace(")", ",tcp://mq-3.messaging:61616,tcp://mq-4.messaging:61616)"),
+            url.replace(")", ",ssl://mq-3.messaging:61617,ssl://mq-4.messaging:61617)"),
             "app",
             PASSWORD);
     sender.start();
     sender.awaitProgress();
     try (Connection anonymous =
-        new ActiveMQConnectionFactory("tcp://%s.messaging:61616".formatted(name(leader())))
+        new ActiveMQConnectionFactory("ssl://%s.messaging:61617".formatted(name(leader())))
             .createConnection()) {
       assertThatThrownBy(anonymous::start).isInstanceOf(JMSSecurityException.class);
     }
@@ -152,7 +157,7 @@ final class RollingRestart {
   private void backUp() throws Exception {
     String example =
         ManualPage.in(home, "kubernetes.md").example("kubectl -n messaging exec mq-0 --");
-    exec(words(example.lines().findFirst().orElseThrow()));
+    exec(words(example.lines().findFirst().orElseThrow().replace(" &&", "")));
     System.out.print(exec("levee", "backup", "--verify", "data/backup"));
   }
 

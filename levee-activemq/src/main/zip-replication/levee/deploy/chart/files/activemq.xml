@@ -76,11 +76,19 @@
       <!-- auth.secretName -->
     </plugins>
 
-    <!-- Not encrypted. List other ports in the chart's clientPorts too.
+    <!-- The chart uncomments each element below if the value that its comment names is set. -->
+    <!-- clientTls.secretName: <sslContext>
+      <sslContext keyStore="${LEVEE_CLIENT_KEY_STORE}" keyStoreType="pkcs12"
+          keyStorePassword="##{systemEnvironment['LEVEE_CLIENT_KEY_STORE_PASSWORD']}"/>
+    </sslContext> -->
+
+    <!-- List other ports in the chart's clientPorts too.
          wireFormat.maxInactivityDuration in a connector's URI overrides clientInactivityTimeoutMillis. -->
     <transportConnectors>
-      <transportConnector name="openwire"
-          uri="tcp://0.0.0.0:61616?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/>
+      <!-- clientTls.secretName: <transportConnector name="ssl"
+          uri="ssl://0.0.0.0:61617?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
+      <!-- clientTls.allowPlaintext: <transportConnector name="openwire"
+          uri="tcp://0.0.0.0:61616?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
     </transportConnectors>
 
     <shutdownHooks>

@@ -39,12 +39,42 @@ app.kubernetes.io/instance: {{ include "levee.name" . | quote }}
 {{- end -}}
 {{- $xml = replace "<!-- auth.secretName -->" (include "levee.login" .) $xml -}}
 {{- end -}}
+{{- $tls := .Values.clientTls | default dict -}}
+{{- if and $tls.secretName (not (contains "<!-- clientTls.secretName: " $xml)) (not (contains "LEVEE_CLIENT_KEY_STORE" $xml)) -}}
+{{- fail "clientTls.secretName has no effect on this config. Copy the two comments that name it from files/activemq.xml." -}}
+{{- end -}}
+{{- range $value := list "secretName" "allowPlaintext" -}}
+{{- if get $tls $value -}}
+{{- $xml = regexReplaceAll (printf `(?s)<!-- clientTls\.%s: (.*?) -->` $value) $xml "${1}" -}}
+{{- end -}}
+{{- end -}}
 {{- $active := regexReplaceAll `(?s)<!--.*?-->` $xml "" -}}
 {{- $login := and (regexMatch `<[^<>]*(AuthenticationPlugin|[sS]hiroPlugin)` $active) (not (regexMatch `anonymousAccessAllowed\W+(value\W+)?true` $active)) -}}
 {{- if not (or $login $auth.allowAnonymous) -}}
 {{- fail "Clients would need no login. Set auth.secretName to a secret with a username and a password, or set auth.allowAnonymous=true. For an existing release, also set rejoinEmpty=false, and networkPolicy.clients and networkPolicy.monitors if those are in other namespaces. See levee/docs/kubernetes.md." -}}
 {{- end -}}
+{{- $connectors := regexFindAll `<(\w+:)?transportConnector\s[^>]*>` $active -1 -}}
+{{- $encrypted := not (empty $connectors) -}}
+{{- range $connectors -}}
+{{- $encrypted = and $encrypted (regexMatch `\suri\s*=\s*["']([a-z+]*ssl|https|wss|vm)://` .) -}}
+{{- end -}}
+{{- if not (or $encrypted $tls.allowPlaintext) -}}
+{{- fail "Clients would send their logins and messages unencrypted. Set clientTls.secretName to a secret with a key store; in your own config, give each transportConnector a URI with TLS, such as ssl://. To keep the unencrypted port of an existing release while its clients move, also set clientTls.allowPlaintext=true. See levee/docs/kubernetes.md." -}}
+{{- end -}}
 {{- $xml -}}
+{{- end -}}
+
+{{- /* The ports on which clients connect, by name, as JSON. */ -}}
+{{- define "levee.clientPorts" -}}
+{{- $tls := .Values.clientTls | default dict -}}
+{{- $ports := deepCopy .Values.clientPorts -}}
+{{- if not (or .Values.config $tls.allowPlaintext) -}}
+{{- $ports = omit $ports "openwire" -}}
+{{- end -}}
+{{- if and $tls.secretName (not (has "61617" (values $ports | toStrings))) -}}
+{{- $ports = set $ports "openwire-tls" 61617 -}}
+{{- end -}}
+{{- toJson $ports -}}
 {{- end -}}
 
 {{- /* Not placeholders, because Spring would interpret special characters in the password. XBean takes a single # for a bean's name. */ -}}

@@ -19,7 +19,7 @@ spec:
         - port: 61700
     - from: {{ $policy.clients | default $namespace | toJson }}
       ports:
-        {{- range .Values.clientPorts }}
+        {{- range include "levee.clientPorts" . | fromJson }}
         - port: {{ . }}
         {{- end }}
     - from: {{ $policy.monitors | default $namespace | toJson }}

@@ -26,7 +26,7 @@ spec:
   selector: {{- include "levee.labels" $ | nindent 4 }}
     statefulset.kubernetes.io/pod-name: {{ $name }}-{{ $i }}
   ports:
-    {{- range $protocol, $port := $.Values.clientPorts }}
+    {{- range $protocol, $port := include "levee.clientPorts" $ | fromJson }}
     - name: {{ $protocol | quote }}
       port: {{ $port }}
     {{- end }}

@@ -2,6 +2,7 @@
 {{- $secret := required "Set tls.secretName to the secret with the key stores. See levee/docs/kubernetes.md." .Values.tls.secretName -}}
 {{- $archive := .Values.archive | default dict -}}
 {{- $auth := .Values.auth | default dict -}}
+{{- $clientTls := .Values.clientTls | default dict -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -126,6 +127,18 @@ spec:
                   key: {{ $key }}
             {{- end }}
             {{- end }}
+            {{- if $clientTls.secretName }}
+            # The second pair makes "levee send" and the like trust the broker's own certificate.
+            {{- range list "LEVEE_CLIENT_KEY_STORE" "LEVEE_BROKER_TRUST_STORE" }}
+            - name: {{ . }}
+              value: {{ printf "/opt/levee-client-tls/%s" ($clientTls.keyStore | default "keystore.p12") | quote }}
+            - name: {{ . }}_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: {{ $clientTls.passwordSecretName | default $clientTls.secretName | quote }}
+                  key: {{ $clientTls.passwordKey | default "password" | quote }}
+            {{- end }}
+            {{- end }}
             {{- if and $archive.switchOff $archive.claimName }}
             {{- fail "archive.switchOff and archive.claimName contradict each other. Clear one of them." }}
             {{- else if $archive.switchOff }}
@@ -158,7 +171,7 @@ spec:
               containerPort: 61700
             - name: monitor
               containerPort: 9161
-            {{- range $protocol, $port := .Values.clientPorts }}
+            {{- range $protocol, $port := include "levee.clientPorts" . | fromJson }}
             - name: {{ $protocol | quote }}
               containerPort: {{ $port }}
             {{- end }}
@@ -203,6 +216,11 @@ spec:
             - name: tls
               mountPath: /opt/levee-tls
               readOnly: true
+            {{- if $clientTls.secretName }}
+            - name: levee-client-tls
+              mountPath: /opt/levee-client-tls
+              readOnly: true
+            {{- end }}
             - name: tmp
               mountPath: /tmp
             {{- range .Values.extraVolumeMounts }}
@@ -219,6 +237,12 @@ spec:
           secret:
             secretName: {{ quote $secret }}
             defaultMode: 288 # 0440
+        {{- with $clientTls.secretName }}
+        - name: levee-client-tls
+          secret:
+            secretName: {{ quote . }}
+            defaultMode: 288
+        {{- end }}
         - name: tmp
           emptyDir: {}
         {{- with $archive.claimName }}
