@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +40,7 @@ public final class DismissedMessages {
 
   public void add(Position position) throws IOException {
     positions.add(position);
-    gate.run(store -> write(store, position));
+    gate.run(store -> write(store, List.of(position), CommitDurability.BUFFERED));
   }
 
   /** As {@link #add}, for the store's committing thread, which must not wait for a commit. */
@@ -48,21 +49,38 @@ public final class DismissedMessages {
     var _ =
         CompletableFuture.runAsync(() -> {
           try {
-            gate.run(store -> write(store, position));
+            gate.run(store -> write(store, List.of(position), CommitDurability.BUFFERED));
           } catch (IOException e) {
             LOG.warn("Cannot store that {} was purged. A restart may bring it back.", position, e);
           }
         });
   }
 
-  private static void write(MessageStore store, Position position) {
+  /** Notes messages that the broker does not have in memory, durably. */
+  void addAll(List<Position> held) throws IOException {
+    for (List<Position> page : pages(held)) {
+      gate.run(store -> write(store, page, CommitDurability.SYNC));
+      positions.addAll(page);
+    }
+  }
+
+  private static void write(MessageStore store, List<Position> held, CommitDurability durability) {
+    StoreTransaction notes = store.begin();
+    notes.useWholeReserve(); // a purge must work on a full disk
+    held.forEach(position -> note(store, notes, position));
+    notes.commit(durability);
+  }
+
+  /** Adds a note to {@code transaction}. On a stopped store, the broker finds it at its start. */
+  public static void note(MessageStore store, StoreTransaction transaction, Position position) {
     if (store.collections().find(DISMISSED).isEmpty()) {
       store.collections().declare(DISMISSED);
     }
-    StoreTransaction note = store.begin();
-    note.useWholeReserve(); // a purge must work on a full disk
-    note.put(DISMISSED, key(position), Bytes.EMPTY);
-    note.commit(CommitDurability.BUFFERED);
+    transaction.put(DISMISSED, key(position), Bytes.EMPTY);
+  }
+
+  private static List<List<Position>> pages(List<Position> all) {
+    return all.stream().gather(Gatherers.windowFixed(PAGE)).toList();
   }
 
   boolean isEmpty() {
@@ -75,9 +93,9 @@ public final class DismissedMessages {
 
   /** Removes messages whose branch has ended, unless its commit has done so, and their notes. */
   void remove(List<Position> released) throws IOException {
-    if (!released.isEmpty()) {
-      gate.run(store -> remove(store, released));
-      released.forEach(positions::remove);
+    for (List<Position> page : pages(released)) {
+      gate.run(store -> remove(store, page));
+      page.forEach(positions::remove);
     }
   }
 

@@ -15,14 +15,17 @@ import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,8 +61,8 @@ public final class PreparedBranches {
    * @param beforeCommit may throw to refuse the commit, which leaves the branch in doubt
    * @param announcement tells the queues about the committed messages; for a recovered branch it
    *     only updates the cursors, and the broker makes the queues reread the store
-   * @param heldInQueues the messages that a rollback returns and no consumer has; empty unless the
-   *     branch was recovered at the start
+   * @param heldInQueues the messages that no consumer has, and that the broker counts again after a
+   *     rollback; empty unless the branch was recovered at the start
    * @param queues the ids of the queues that it changes; empty unless it was recovered at the start
    * @param hasParts whether {@link BranchParts} have to follow its outcome
    */
@@ -80,6 +83,7 @@ public final class PreparedBranches {
   private final BranchLocks turns = new BranchLocks();
   private final DismissedMessages dismissed;
   private final Set<BranchId> unlisted = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, AtomicInteger> notReturned = new ConcurrentHashMap<>();
 
   public PreparedBranches(StoreGate gate, Cursors cursors) {
     this.gate = gate;
@@ -131,7 +135,7 @@ public final class PreparedBranches {
         new Branch(
             beforeCommit,
             (receipt, part) -> appear(receipt, held),
-            heldInQueues,
+            heldInQueues.stream().filter(position -> !dismissed.contains(position)).toList(),
             queues,
             hasParts));
   }
@@ -242,7 +246,47 @@ public final class PreparedBranches {
       }
     }
     known.remove(id);
+    branch.heldInQueues().stream()
+        .filter(dismissed::contains)
+        .forEach(position -> notReturned(position.destinationId()).incrementAndGet());
     dismissed.remove(unwanted);
+  }
+
+  /**
+   * Purges those messages of recovered branches that {@code wanted} accepts, and returns them. No
+   * queue has them in memory, so its own purge cannot reach them.
+   */
+  public List<Position> purgeRecovered(Predicate<Position> wanted) throws IOException {
+    List<Position> purged = new ArrayList<>();
+    for (BranchId id : ids()) {
+      Branch branch = known.get(id);
+      List<Position> held =
+          branch == null ? List.of() : branch.heldInQueues().stream().filter(wanted).toList();
+      if (!held.isEmpty()) {
+        turns.take(
+            id,
+            () -> {
+              if (contains(id)) {
+                dismissed.addAll(held);
+                purged.addAll(held);
+              }
+              return null;
+            });
+      }
+    }
+    return purged;
+  }
+
+  /**
+   * After the rollback of a recovered branch, the broker adds to a queue's size what the branch
+   * held at the start. Returns how many of these {@code count} messages have been purged since.
+   */
+  public int takeNotReturned(int queueId, int count) {
+    return Math.min(count, notReturned(queueId).getAndUpdate(all -> Math.max(0, all - count)));
+  }
+
+  private AtomicInteger notReturned(int queueId) {
+    return notReturned.computeIfAbsent(queueId, _ -> new AtomicInteger());
   }
 
   private void finishParts(BranchId id, Branch branch) throws IOException {
