@@ -37,7 +37,8 @@ import org.apache.activemq.command.ProducerId;
  * tag replaces it, and the return to the origin removes it.
  *
  * <p>An instance remembers the ids that it has given out. Use one for each commit, on one thread.
- * Each method changes the message that it is given, which must still have its source's headers.
+ * Each method changes the message that it is given, which must still have its source's headers. A
+ * move or a copy can also {@linkplain MessageCorrection#align rewrite its content}.
  */
 public final class MessageCopies {
 
@@ -114,6 +115,7 @@ public final class MessageCopies {
    * to the {@link #origin} is a retry, which in a topic is for the origin's subscription alone.
    */
   public void move(Message message, Origin source, ActiveMQDestination target) throws IOException {
+    AmqpEncoding.copyHeaders(message);
     Kind kind = kind(message, source.destination());
     Optional<Origin> origin = origin(message);
     Optional<Origin> reached = origin.filter(it -> it.destination().equals(target));
@@ -142,6 +144,7 @@ public final class MessageCopies {
     if (recipient.isPresent()) {
       restrictTo(message, recipient);
     }
+    MessageCorrection.align(message);
   }
 
   /** Why {@link #move} cannot take {@code message} to {@code target}, with the way out. */
@@ -191,12 +194,14 @@ public final class MessageCopies {
     if (copySeed == null) {
       copySeed = UUID.randomUUID().toString();
     }
+    AmqpEncoding.copyHeaders(message);
     boolean dead = kind(message, source.destination()) == Kind.DEAD && target.isQueue();
     Origin origin = dead ? origin(message).orElseThrow() : source;
     rename(message, tag(copySeed, message.getMessageId()));
     assumeNoneIn(target); // no stored message has a tag from this seed
     claim(message, source, target, false);
     address(message, origin, target, dead ? Kind.DEAD : Kind.MOVED);
+    MessageCorrection.align(message);
   }
 
   /**
@@ -250,10 +255,14 @@ public final class MessageCopies {
     MessageId id = message.getMessageId();
     String text = isTagged(id) ? RawProperties.get(message, COPY_OF) : null;
     if (text != null) {
-      MessageId shown = withoutLocation(id); // an id caches its text
-      shown.setTextView(text);
-      message.setMessageId(shown);
+      message.setMessageId(withText(id, text));
     }
+  }
+
+  static MessageId withText(MessageId id, String text) {
+    MessageId shown = withoutLocation(id); // an id caches its text
+    shown.setTextView(text);
+    return shown;
   }
 
   /** Removes the tag that {@code message} got when it left {@code target}. */

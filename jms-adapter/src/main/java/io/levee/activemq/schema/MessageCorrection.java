@@ -1,5 +1,8 @@
 package io.levee.activemq.schema;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.levee.store.Bytes;
 import jakarta.jms.JMSException;
 import java.io.ByteArrayInputStream;
@@ -35,6 +38,17 @@ public record MessageCorrection(Map<String, Object> set, Set<String> remove, Opt
 
   public record Binary(Bytes bytes) implements Body {}
 
+  static final String SCHEDULING = "AMQ_SCHEDULED_";
+
+  // What ActiveMQ notes about the body of an AMQP or a STOMP client's message.
+  private static final String AMQP_SECTION = "JMS_AMQP_ORIGINAL_ENCODING";
+  private static final String AMQP_TYPE = AmqpEncoding.ANNOTATION + "x-opt-jms-msg-type";
+  private static final String STOMP_TYPE = "amq-msg-type";
+  private static final Short NO_SECTION = 1;
+  private static final Short DATA_SECTION = 2;
+  private static final Byte OBJECT_TYPE = 1;
+  private static final String SERIALIZED = "application/x-java-serialized-object";
+
   /**
    * Consumers get the broker's value for these, or the broker and {@link MessageCopies} need it.
    */
@@ -42,7 +56,7 @@ public record MessageCorrection(Map<String, Object> set, Set<String> remove, Opt
       Pattern.compile(
           "JMS(MessageID|Destination|Timestamp|Delivery(Mode|Time)|Redelivered|ActiveMQBroker.*)"
               + "|JMSX(DeliveryCount|UserID|ProducerTXID|GroupFirstForConsumer)"
-              + "|JMS_AMQP_(NATIVE|HEADER|PROPERTIES|MESSAGE_FORMAT|DA_.*)"
+              + "|JMS_AMQP_(NATIVE|HEADER|PROPERTIES|MESSAGE_FORMAT|FirstAcquirer|DA_.*)"
               + "|levee_(copy_of|subscription|transfer|earlier_origin)|");
 
   /**
@@ -59,7 +73,7 @@ public record MessageCorrection(Map<String, Object> set, Set<String> remove, Opt
     }
     set.forEach((name, value) -> {
       require(!RESERVED.matcher(name).matches(), "The broker owns the property '" + name + "'");
-      require(!name.startsWith("AMQ_SCHEDULED_"), "A stored message ignores " + name);
+      require(!name.startsWith(SCHEDULING), "A stored message ignores " + name);
       setHeader(new ActiveMQMessage(), name, value);
     });
   }
@@ -72,18 +86,115 @@ public record MessageCorrection(Map<String, Object> set, Set<String> remove, Opt
    */
   public Message applyTo(Message message) throws IOException {
     Message corrected = message.copy();
+    requireKnownFormat(corrected);
+    AmqpEncoding.copyHeaders(corrected);
+    if (body.isPresent()) {
+      corrected = withBody(corrected, body.get());
+    }
     for (String name : remove) {
-      put(corrected, name, null);
+      setHeader(corrected, name, null);
+      RawProperties.set(corrected, name, null);
     }
     for (Map.Entry<String, Object> property : set.entrySet()) {
-      put(corrected, property.getKey(), property.getValue());
+      String name = property.getKey();
+      boolean header = setHeader(corrected, name, property.getValue());
+      require(
+          header
+              || AmqpEncoding.isIn(corrected)
+              || RawProperties.canHold(name + property.getValue()),
+          "ActiveMQ would garble an emoji or a similar character in the property '" + name + "'");
+      RawProperties.set(corrected, name, header ? null : property.getValue());
     }
-    return body.isPresent() ? withBody(corrected, body.get()) : corrected;
+    align(corrected);
+    return corrected;
   }
 
-  /** Sets a header or a property; null removes it. */
-  static void put(Message message, String name, Object value) throws IOException {
-    RawProperties.set(message, name, setHeader(message, name, value) ? null : value);
+  /**
+   * Refuses a message that {@link #align} must leave as it is. It needs the content only if {@link
+   * #hasProtocolNotes}.
+   */
+  public static void requireKnownFormat(Message message) throws IOException {
+    if (AmqpEncoding.isIn(message)
+        && RawProperties.has(message, AmqpEncoding.FORMAT)
+        && AmqpEncoding.of(message).isEmpty()) {
+      throw new IllegalArgumentException(
+          "The message has a vendor's own AMQP format, which cannot be changed. Use 'levee move' or 'levee import'.");
+    }
+  }
+
+  /** Whether {@link #align} may have work, and needs the message's content. */
+  public static boolean hasProtocolNotes(Message message) throws IOException {
+    if (message.getMarshalledProperties() == null) {
+      message.beforeMarshall(null);
+    }
+    ByteSequence bytes = message.getMarshalledProperties();
+    String all =
+        bytes == null ? "" : new String(bytes.data, bytes.offset, bytes.length, ISO_8859_1);
+    return (all.contains("JMS_AMQP_") || all.contains(STOMP_TYPE)) && RawProperties.isWhole(bytes);
+  }
+
+  /**
+   * Makes what ActiveMQ keeps for AMQP and STOMP consumers agree with the headers, the properties
+   * and the body of {@code message}. Call it after their last change.
+   */
+  public static void align(Message message) throws IOException {
+    if (!hasProtocolNotes(message)) {
+      return;
+    }
+    Optional<AmqpEncoding> encoding = AmqpEncoding.of(message);
+    RawProperties.edit(
+        message,
+        properties ->
+            encoding.ifPresentOrElse(
+                it -> it.update(properties), () -> alignNotes(message, properties)));
+  }
+
+  private static void alignNotes(Message message, Map<String, Object> properties) {
+    byte type = message.getDataStructureType();
+    if (type != CommandTypes.ACTIVEMQ_BYTES_MESSAGE
+        || !properties.containsKey(AmqpEncoding.FORMAT)) {
+      properties.remove(AmqpEncoding.NATIVE); // the body has been replaced
+    }
+    properties.computeIfPresent(
+        AmqpEncoding.DESTINATION_TYPE, (_, _) -> AmqpEncoding.typeOf(message.getDestination()));
+    properties.computeIfPresent(
+        AmqpEncoding.REPLY_TO_TYPE, (_, _) -> AmqpEncoding.typeOf(message.getReplyTo()));
+    if (message.getContent() != null && message.getContent().length > 0) {
+      properties.remove(AMQP_SECTION, NO_SECTION);
+      // An object that is not serialized is stored as text, a map or a stream.
+      if (!OBJECT_TYPE.equals(properties.get(AMQP_TYPE))
+          || SERIALIZED.equals(properties.get(AmqpEncoding.CONTENT_TYPE))) {
+        noteType(type, properties);
+      }
+    }
+    if (properties.containsKey(STOMP_TYPE) && type == CommandTypes.ACTIVEMQ_TEXT_MESSAGE) {
+      properties.computeIfPresent("content-length", (_, _) -> textLength(message));
+    }
+  }
+
+  private static void noteType(byte type, Map<String, Object> properties) {
+    byte amqp =
+        switch (type) {
+          case CommandTypes.ACTIVEMQ_OBJECT_MESSAGE -> OBJECT_TYPE;
+          case CommandTypes.ACTIVEMQ_MAP_MESSAGE -> 2;
+          case CommandTypes.ACTIVEMQ_STREAM_MESSAGE -> 4;
+          case CommandTypes.ACTIVEMQ_TEXT_MESSAGE -> 5;
+          default -> 3;
+        };
+    properties.replace(AMQP_TYPE, amqp);
+    if (type != CommandTypes.ACTIVEMQ_OBJECT_MESSAGE) {
+      properties.remove(AmqpEncoding.CONTENT_TYPE, SERIALIZED);
+    }
+  }
+
+  /** Null if the text is missing or unreadable, so that the frame ends by its own means. */
+  private static String textLength(Message message) {
+    try {
+      String text = ((ActiveMQTextMessage) message.copy()).getText();
+      return text == null ? null : Integer.toString(text.getBytes(UTF_8).length);
+    } catch (JMSException unreadable) {
+      return null;
+    }
   }
 
   private static boolean setHeader(Message message, String name, Object value) {
@@ -105,7 +216,7 @@ public record MessageCorrection(Map<String, Object> set, Set<String> remove, Opt
   }
 
   static ActiveMQDestination destination(String name) {
-    return name == null
+    return name == null || name.isBlank()
         ? null
         : ActiveMQDestination.createDestination(name, ActiveMQDestination.QUEUE_TYPE);
   }
@@ -117,17 +228,46 @@ public record MessageCorrection(Map<String, Object> set, Set<String> remove, Opt
     return text == null ? absent : Long.parseLong(text);
   }
 
+  /**
+   * Other protocols' consumers get an AMQP encoding as it is. So the result is an ordinary message,
+   * unless that would lose the type of a property or an annotation.
+   */
   private static Message withBody(Message message, Body body) throws IOException {
-    message.beforeMarshall(null);
+    byte type =
+        body instanceof Text
+            ? CommandTypes.ACTIVEMQ_TEXT_MESSAGE
+            : CommandTypes.ACTIVEMQ_BYTES_MESSAGE;
+    Optional<AmqpEncoding> encoding = AmqpEncoding.of(message);
+    Optional<AmqpEncoding> kept = encoding.filter(it -> !it.hasOnlyJmsTypes());
+    RawProperties.edit(
+        message,
+        properties -> {
+          noteType(type, properties);
+          properties.remove(AmqpEncoding.CONTENT_ENCODING);
+          if (kept.isPresent()) {
+            kept.get()
+                .setBody(
+                    switch (body) {
+                      case Text(String text) -> text;
+                      case Binary(Bytes bytes) -> bytes.toArray();
+                    });
+            kept.get().update(properties);
+          } else {
+            properties.remove(AmqpEncoding.NATIVE);
+            encoding
+                .filter(AmqpEncoding::hasDataBody)
+                .ifPresent(_ -> properties.put(AMQP_SECTION, DATA_SECTION));
+          }
+        });
+    if (kept.isPresent()) {
+      return message;
+    }
     message.setContent(null);
     message.setCompressed(false);
     // ActiveMQ cannot copy headers to another class, but all classes marshal them alike.
     OpenWire openWire = new OpenWire();
     byte[] form = openWire.toBytes(message);
-    form[1] =
-        body instanceof Text
-            ? CommandTypes.ACTIVEMQ_TEXT_MESSAGE
-            : CommandTypes.ACTIVEMQ_BYTES_MESSAGE;
+    form[1] = type;
     Message result =
         (Message)
             openWire.read(

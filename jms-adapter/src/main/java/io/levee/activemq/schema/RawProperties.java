@@ -4,22 +4,27 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UTFDataFormatException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.util.ByteArrayOutputStream;
 import org.apache.activemq.util.ByteSequence;
 import org.apache.activemq.util.MarshallingSupport;
 
 /**
- * Reads or writes one property, and leaves the bytes of the others as they are. ActiveMQ's own
- * methods decode and encode them all, which damages text outside the Basic Multilingual Plane, and
- * fails if one is malformed.
+ * Reads and writes properties without ActiveMQ's own methods, which damage text outside the Basic
+ * Multilingual Plane. The methods for one property work even if another is malformed.
  */
 public final class RawProperties {
 
-  private static final int MAX_DEPTH = 100;
+  static final int MAX_DEPTH = 100;
 
   private record Entry(int start, int value, int end) {}
 
@@ -35,21 +40,86 @@ public final class RawProperties {
     if (entry == null) {
       return null;
     }
-    DataInputStream in =
-        new DataInputStream(
-            new ByteArrayInputStream(
-                marshalled.getData(), entry.value(), entry.end() - entry.value()));
-    return switch (in.readByte()) {
-      case MarshallingSupport.STRING_TYPE -> in.readUTF();
-      case MarshallingSupport.BIG_STRING_TYPE -> {
-        in.reset(); // the method that reads only the text differs between ActiveMQ's versions
-        yield MarshallingSupport.unmarshalPrimitive(in).toString();
+    ByteBuffer value = buffer(marshalled).position(entry.value()).limit(entry.end());
+    byte type = value.get(entry.value());
+    return type == MarshallingSupport.STRING_TYPE || type == MarshallingSupport.BIG_STRING_TYPE
+        ? (String) read(value)
+        : null;
+  }
+
+  /**
+   * Lets {@code edit} change all properties. Those that it leaves keep their bytes.
+   *
+   * @throws IllegalArgumentException if they are malformed
+   */
+  public static void edit(Message message, Consumer<Map<String, Object>> edit) throws IOException {
+    message.beforeMarshall(null);
+    Map<String, Object> before = new LinkedHashMap<>();
+    Map<String, byte[]> entries = new HashMap<>();
+    if (message.getMarshalledProperties() != null) {
+      ByteBuffer in = buffer(message.getMarshalledProperties());
+      try {
+        for (int left = in.getInt(); left > 0; left--) {
+          int start = in.position();
+          String name = text(in, Short.toUnsignedInt(in.getShort()));
+          before.put(name, read(in));
+          entries.put(name, since(start, in));
+        }
+      } catch (BufferUnderflowException | IllegalArgumentException | IOException e) {
+        throw new IllegalArgumentException(
+            "The properties cannot be decoded. In an export, remove \"rawProperties\" or the whole line.",
+            e);
       }
-      default -> null;
+    }
+    Map<String, Object> after = new LinkedHashMap<>(before);
+    edit.accept(after);
+    if (!after.equals(before)) {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      DataOutputStream out = new DataOutputStream(bytes);
+      out.writeInt(after.size());
+      for (Map.Entry<String, Object> property : after.entrySet()) {
+        byte[] old = entries.get(property.getKey());
+        if (old != null && Objects.equals(before.get(property.getKey()), property.getValue())) {
+          out.write(old);
+        } else {
+          out.writeUTF(property.getKey());
+          MarshallingSupport.marshalPrimitive(out, property.getValue());
+        }
+      }
+      message.clearProperties();
+      message.setMarshalledProperties(new ByteSequence(bytes.toByteArray()));
+    }
+  }
+
+  private static Object read(ByteBuffer in) throws IOException {
+    int start = in.position();
+    return switch (in.get()) {
+      case MarshallingSupport.STRING_TYPE -> text(in, Short.toUnsignedInt(in.getShort()));
+      case MarshallingSupport.BIG_STRING_TYPE -> text(in, in.getInt());
+      default -> {
+        skipValue(in.position(start), 0);
+        yield MarshallingSupport.unmarshalPrimitive(
+            new DataInputStream(
+                new ByteArrayInputStream(since(start, in))));
+      }
     };
   }
 
-  static boolean has(Message message, String name) throws IOException {
+  private static String text(ByteBuffer in, int length) {
+    skip(in, length);
+    return text(since(in.position() - length, in));
+  }
+
+  /** Clients write Java's modified UTF-8 or standard UTF-8. A malformed sequence becomes U+FFFD. */
+  public static String text(byte[] bytes) {
+    try {
+      return MarshallingSupport.convertUTF8WithBuf(bytes, new char[bytes.length], 0, bytes.length);
+    } catch (UTFDataFormatException notModified) {
+      return new String(bytes, StandardCharsets.UTF_8);
+    }
+  }
+
+  public static boolean has(Message message, String name) throws IOException {
     ByteSequence marshalled = message.getMarshalledProperties();
     return marshalled == null ? message.getProperty(name) != null : find(marshalled, name) != null;
   }
@@ -82,6 +152,28 @@ public final class RawProperties {
     }
     message.clearProperties();
     message.setMarshalledProperties(new ByteSequence(bytes.toByteArray()));
+  }
+
+  /** Whether {@link #edit} can read them. */
+  static boolean isWhole(ByteSequence marshalled) {
+    ByteBuffer map = ByteBuffer.allocate(1 + marshalled.length);
+    try {
+      skipValue(map.put(MarshallingSupport.MAP_TYPE).put(buffer(marshalled)).flip(), -1);
+      return true;
+    } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+      return false;
+    }
+  }
+
+  /** Whether ActiveMQ's consumers read {@code text} back from a property as it was written. */
+  static boolean canHold(String text) {
+    return text.chars().noneMatch(it -> it == 0 || Character.isSurrogate((char) it));
+  }
+
+  private static byte[] since(int start, ByteBuffer in) {
+    byte[] bytes = new byte[in.position() - start];
+    in.get(start, bytes);
+    return bytes;
   }
 
   private static ByteBuffer buffer(ByteSequence bytes) {

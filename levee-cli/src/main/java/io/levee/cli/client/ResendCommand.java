@@ -217,7 +217,7 @@ public final class ResendCommand extends Subcommand {
 
   private int connectAndSend(ResendInput input, LongConsumer progress)
       throws JMSException, PartialFailureException {
-    ActiveMQConnectionFactory connections = target.connections();
+    ActiveMQConnectionFactory connections = target.connections(AligningConnections::new);
     connections.setAlwaysSyncSend(true); // so that a refused send fails before its commit
     connections.setCopyMessageOnSend(false);
     Connection connection = connections.createConnection();

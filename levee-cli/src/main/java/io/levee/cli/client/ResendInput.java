@@ -2,8 +2,11 @@ package io.levee.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.activemq.schema.AmqpEncoding;
 import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.schema.MessageCorrection;
 import io.levee.activemq.schema.PriorityBand;
+import io.levee.activemq.schema.RawProperties;
 import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.JmsMessage;
@@ -300,7 +303,10 @@ final class ResendInput implements Closeable {
       if (hasTime) {
         origin.put(JmsFields.ORIGINAL_TIMESTAMP, message.headers().getTimestamp());
       }
-      JmsFields.editProperties(
+      if (RawProperties.has(message.headers(), AmqpEncoding.FORMAT)) {
+        MessageCorrection.requireKnownFormat(message.join());
+      }
+      RawProperties.edit(
           message.headers(),
           properties -> {
             SCHEDULING.forEach(properties::remove);

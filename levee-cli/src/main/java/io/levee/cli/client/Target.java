@@ -3,6 +3,7 @@ package io.levee.cli.client;
 import io.levee.cli.option.DestinationNames;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -70,12 +71,16 @@ public final class Target {
 
   /** Connections whose sends and acknowledgements return when the broker has confirmed them. */
   ActiveMQConnectionFactory connections() {
+    return connections(ActiveMQConnectionFactory::new);
+  }
+
+  ActiveMQConnectionFactory connections(Function<String, ActiveMQConnectionFactory> kind) {
     TLS_PROPERTIES.forEach((variable, property) ->
         Optional.ofNullable(System.getenv(variable))
             .ifPresent(value -> System.setProperty(property, value)));
     ActiveMQConnectionFactory factory;
     try {
-      factory = confirmed(url.matches("[\\w.-]+:\\d+") ? "tcp://" + url : url);
+      factory = confirmed(kind.apply(url.matches("[\\w.-]+:\\d+") ? "tcp://" + url : url));
     } catch (IllegalArgumentException e) {
       if (url().equals(url)) {
         throw e;
@@ -95,7 +100,10 @@ public final class Target {
 
   /** As {@link #connections}, for the broker at {@code url}. */
   public static ActiveMQConnectionFactory confirmed(String url) {
-    ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(url);
+    return confirmed(new ActiveMQConnectionFactory(url));
+  }
+
+  private static ActiveMQConnectionFactory confirmed(ActiveMQConnectionFactory factory) {
     factory.setWatchTopicAdvisories(false);
     factory.setSendAcksAsync(false);
     return factory;

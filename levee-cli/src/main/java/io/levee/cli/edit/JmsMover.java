@@ -6,6 +6,7 @@ import io.levee.activemq.schema.DetachedContent;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.schema.MessageCorrection;
 import io.levee.activemq.schema.Origin;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
@@ -185,7 +186,9 @@ final class JmsMover {
       batch = tx;
       copies = offline.newMessageCopies();
     }
-    copies.move(jms.headers(), source, target.name());
+    boolean whole = MessageCorrection.hasProtocolNotes(jms.headers()); // the content can change
+    copies.move(whole ? jms.join() : jms.headers(), source, target.name());
+    jms = whole ? JmsMessage.split(jms.headers()) : jms;
     jms.headers().setBrokerInTime(System.currentTimeMillis());
     Optional<RawBody> content = jms.content();
     return new io.levee.store.Message(

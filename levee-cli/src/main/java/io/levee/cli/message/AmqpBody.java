@@ -5,6 +5,7 @@ import static io.levee.cli.message.OpenWireValues.unknown;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_32BE;
 
+import io.levee.activemq.schema.AmqpEncoding;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -12,8 +13,6 @@ import java.io.InputStream;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.apache.activemq.command.Message;
-import org.apache.activemq.util.ByteSequence;
 
 /**
  * Streams the body of a bytes message that holds a whole AMQP message. Proton's reader would load
@@ -35,9 +34,6 @@ public final class AmqpBody {
 
   private static final int BUFFER_BYTES = 512;
 
-  /** Marks a bytes message that holds a whole AMQP message, as the broker stores it by default. */
-  private static final String AMQP_NATIVE = "JMS_AMQP_NATIVE";
-
   /** The descriptors of AMQP's body sections, by code and by name. */
   private static final Set<Object> AMQP_BODY =
       Set.of(
@@ -56,16 +52,7 @@ public final class AmqpBody {
   }
 
   static boolean isAmqp(FoundMessage found) throws IOException {
-    if (found.jms().isEmpty() || found.bodyType() != BodyType.BYTES) {
-      return false;
-    }
-    Message message = found.jms().orElseThrow().headers();
-    ByteSequence properties = message.getMarshalledProperties();
-    // Other messages must be searchable even if their properties cannot be decoded.
-    return properties != null
-        && new String(properties.data, properties.offset, properties.length, ISO_8859_1)
-            .contains(AMQP_NATIVE)
-        && Boolean.TRUE.equals(message.getProperty(AMQP_NATIVE));
+    return found.jms().isPresent() && AmqpEncoding.isIn(found.jms().get().headers());
   }
 
   /**

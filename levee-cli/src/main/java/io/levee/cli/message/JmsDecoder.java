@@ -40,7 +40,9 @@ public final class JmsDecoder {
     this.strict = strict;
   }
 
-  /** Accepts only the exact form that the adapter writes. */
+  /**
+   * Accepts only the exact form that the adapter writes, and shows a raw AMQP message's headers.
+   */
   public static JmsDecoder strict() {
     return new JmsDecoder(true);
   }
@@ -56,6 +58,17 @@ public final class JmsDecoder {
    * @throws UncheckedIOException if the headers are stored in the body and it cannot be read
    */
   public Optional<JmsMessage> decode(Bytes header, RawBody body) {
+    Optional<JmsMessage> message = decodeStored(header, body);
+    try {
+      return strict && message.isPresent() && body.size() <= RawBody.INLINE_BYTES
+          ? Optional.of(message.get().withAmqpHeaders())
+          : message;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Optional<JmsMessage> decodeStored(Bytes header, RawBody body) {
     return switch (DetachedContent.layout(header, body.size())) {
       case FOREIGN -> Optional.empty();
       case ALL_IN_HEADER ->

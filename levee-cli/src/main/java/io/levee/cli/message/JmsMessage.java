@@ -1,5 +1,7 @@
 package io.levee.cli.message;
 
+import io.levee.activemq.schema.AmqpEncoding;
+import io.levee.activemq.schema.MessageCorrection;
 import io.levee.store.Bytes;
 import java.io.IOException;
 import java.util.Optional;
@@ -25,6 +27,24 @@ public record JmsMessage(ActiveMQMessage headers, Optional<RawBody> content) {
   public Stream<ActiveMQDestination> destinations() {
     return Stream.ofNullable(headers.getDestination())
         .flatMap(to -> to.isComposite() ? Stream.of(to.getCompositeDestinations()) : Stream.of(to));
+  }
+
+  /** Gives the headers what only the content of a raw AMQP message has. Returns this. */
+  public JmsMessage withAmqpHeaders() throws IOException {
+    if (AmqpEncoding.isRaw(headers)) {
+      AmqpEncoding.copyHeaders(join());
+      headers.setContent(null);
+    }
+    return this;
+  }
+
+  /** The message to store after the last change of its headers, which can change its content. */
+  public JmsMessage aligned() throws IOException {
+    if (!MessageCorrection.hasProtocolNotes(headers)) {
+      return this;
+    }
+    MessageCorrection.align(join());
+    return split(headers);
   }
 
   /** Reads the content into the message. */

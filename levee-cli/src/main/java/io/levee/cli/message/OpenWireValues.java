@@ -1,5 +1,6 @@
 package io.levee.cli.message;
 
+import io.levee.activemq.schema.RawProperties;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.StreamCorruptedException;
 import java.io.UTFDataFormatException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -142,16 +142,9 @@ public class OpenWireValues {
     return MarshallingSupport.convertUTF8WithBuf(bytes, new char[bytes.length], 0, bytes.length);
   }
 
-  /**
-   * Decodes text for people. Clients write Java's modified UTF-8 or standard UTF-8. A malformed
-   * sequence becomes U+FFFD.
-   */
+  /** Decodes text for people. */
   public static String lenientText(byte[] bytes) {
-    try {
-      return modifiedUtf8(bytes);
-    } catch (UTFDataFormatException notModified) {
-      return new String(bytes, StandardCharsets.UTF_8);
-    }
+    return RawProperties.text(bytes);
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.levee.cli.transfer.format;
 
+import io.levee.activemq.schema.AmqpEncoding;
 import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.schema.RawProperties;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
@@ -11,6 +13,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.activemq.command.ActiveMQMessage;
@@ -40,6 +43,7 @@ public final class ContentDigest {
           "originalExpiration",
           "originalDeliveryMode",
           "redeliveryDelay",
+          AmqpEncoding.DESTINATION_TYPE,
           MessageCopies.TRANSFER,
           MessageCopies.EARLIER_ORIGIN,
           JmsFields.ORIGINAL_TIMESTAMP);
@@ -49,6 +53,7 @@ public final class ContentDigest {
   public static Bytes of(JmsMessage message) throws IOException {
     JsonObject record = JmsFields.write(new JsonObject(), withoutDeliveryNotes(message), "");
     record.fields().keySet().retainAll(JMS_CONTENT);
+    record.fields().remove("properties", Map.of());
     record.fields().replaceAll((name, value) -> sorted(value));
     return of(record);
   }
@@ -59,14 +64,19 @@ public final class ContentDigest {
   }
 
   private static JmsMessage withoutDeliveryNotes(JmsMessage message) throws IOException {
-    ActiveMQMessage headers = (ActiveMQMessage) message.headers().copy();
+    JmsMessage copy =
+        new JmsMessage((ActiveMQMessage) message.headers().copy(), message.content()).aligned();
     try {
-      JmsFields.editProperties(
-          headers, properties -> properties.keySet().removeAll(DELIVERY_NOTES));
+      RawProperties.edit(
+          copy.headers(), properties -> properties.keySet().removeAll(DELIVERY_NOTES));
     } catch (IllegalArgumentException undecodable) {
       return message; // its properties are compared as bytes
     }
-    return new JmsMessage(headers, message.content());
+    // The rest of an AMQP encoding repeats the headers and the properties.
+    Optional<Bytes> body =
+        AmqpEncoding.isIn(copy.headers()) ? AmqpEncoding.body(copy.join()) : Optional.empty();
+    body.ifPresent(_ -> copy.headers().setCompressed(false));
+    return new JmsMessage(copy.headers(), body.map(RawBody::of).or(copy::content));
   }
 
   /** The order of properties, and of a map message's entries, has no meaning. */

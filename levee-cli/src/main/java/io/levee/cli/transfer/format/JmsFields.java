@@ -1,18 +1,16 @@
 package io.levee.cli.transfer.format;
 
+import io.levee.activemq.schema.RawProperties;
 import io.levee.cli.message.BodyType;
 import io.levee.cli.message.JmsMessage;
-import io.levee.cli.message.OpenWireValues;
 import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.apache.activemq.command.ActiveMQBlobMessage;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
@@ -42,7 +40,7 @@ public final class JmsFields {
    * @param holder the destination that the record names
    */
   public static JsonObject write(JsonObject out, JmsMessage jms, String holder) throws IOException {
-    ActiveMQMessage message = jms.headers();
+    ActiveMQMessage message = jms.withAmqpHeaders().headers();
     MessageId id = message.getMessageId();
     String destination = JmsNames.of(message.getDestination());
     out.put("id", id.toProducerKey())
@@ -152,6 +150,9 @@ public final class JmsFields {
     message.setUserID(in.text("userId"));
     readBrokerFields(in, message);
     readProperties(in, message);
+    if (message.getGroupID() == null) { // a JMS client sets it as a property, and reads the header
+      message.setGroupID(RawProperties.get(message, "JMSXGroupID"));
+    }
     message.setCompressed(in.flag("compressed"));
     if (message instanceof ActiveMQBlobMessage blob) {
       blob.setRemoteBlobUrl(in.text("blobUrl"));
@@ -159,13 +160,14 @@ public final class JmsFields {
       blob.setDeletedByBroker(in.flag("blobDeletedByBroker"));
     }
     return new JmsMessage(
-        message,
-        body.isEmpty()
-            ? raw
-            : Optional.of(
-                RawBody.of(
-                    Bytes.wrap(
-                        TypedValues.bodyFromJson(type, body.get(), message.isCompressed())))));
+            message,
+            body.isEmpty()
+                ? raw
+                : Optional.of(
+                    RawBody.of(
+                        Bytes.wrap(
+                            TypedValues.bodyFromJson(type, body.get(), message.isCompressed())))))
+        .withAmqpHeaders();
   }
 
   private static BodyType typeOf(Value body) {
@@ -200,7 +202,7 @@ public final class JmsFields {
   /** The same with a chosen {@code id}. */
   public static void renewId(ActiveMQMessage message, MessageId id) throws IOException {
     String original = message.getJMSMessageID();
-    editProperties(message, properties -> properties.put(ORIGINAL_ID, original));
+    RawProperties.edit(message, properties -> properties.put(ORIGINAL_ID, original));
     id.setBrokerSequenceId(message.getMessageId().getBrokerSequenceId());
     message.setMessageId(id);
   }
@@ -238,26 +240,5 @@ public final class JmsFields {
       message.setMarshalledProperties(
           new ByteSequence(TypedValues.bodyFromJson(BodyType.MAP, properties.get(), false)));
     }
-  }
-
-  /**
-   * Changes a message's properties without ActiveMQ's decoder, which would damage some text.
-   *
-   * @throws IllegalArgumentException if they cannot be decoded
-   */
-  public static void editProperties(ActiveMQMessage message, Consumer<Map<String, Object>> edit)
-      throws IOException {
-    ByteSequence stored = message.getMarshalledProperties();
-    Map<String, Object> properties = new LinkedHashMap<>();
-    if (stored != null) {
-      try {
-        properties = new OpenWireValues(OpenWireValues.open(stored)).map();
-      } catch (IOException e) {
-        throw new IllegalArgumentException(
-            "The properties cannot be decoded. Remove \"rawProperties\" or the whole line.", e);
-      }
-    }
-    edit.accept(properties);
-    message.setMarshalledProperties(new ByteSequence(TypedValues.encode(properties)));
   }
 }

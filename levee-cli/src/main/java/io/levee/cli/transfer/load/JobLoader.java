@@ -55,7 +55,7 @@ final class JobLoader {
           in.has("openWireVersion")
               ? in.integer("openWireVersion", 1, JmsCodec.DEFAULT_JOB_VERSION)
               : JmsCodec.DEFAULT_JOB_VERSION;
-      payload = context.codec().jobPayload(message, version);
+      payload = context.codec().jobPayload(message.aligned(), version);
     }
     OfflineJobs.Job job =
         new OfflineJobs.Job(

@@ -198,7 +198,8 @@ final class LogTopicLoader {
               .read(
                   in,
                   ActiveMQDestination.createDestination(
-                      log.topic.name(), ActiveMQDestination.TOPIC_TYPE));
+                      log.topic.name(), ActiveMQDestination.TOPIC_TYPE))
+              .aligned();
       headers.put(JmsDecoder.LOG_HEADER, context.codec().header(jms));
       body = jms.content().orElse(RawBody.of(Bytes.EMPTY));
     } else {

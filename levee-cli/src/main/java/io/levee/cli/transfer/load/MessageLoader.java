@@ -87,10 +87,11 @@ final class MessageLoader {
         context.jms().renewId(headers);
       }
       batch.at(0);
+      JmsMessage aligned = jms.aligned();
       Message message =
           new Message(
-              context.codec().header(jms),
-              body(jms.content().orElse(RawBody.of(Bytes.EMPTY))),
+              context.codec().header(aligned),
+              body(aligned.content().orElse(RawBody.of(Bytes.EMPTY))),
               identity(headers),
               Math.max(0, headers.getExpiration()),
               destination.kind() == Destination.Kind.QUEUE ? band.lane() : 0);
