@@ -25,7 +25,6 @@ import java.util.function.Function;
 import java.util.zip.InflaterInputStream;
 import org.apache.activemq.command.ActiveMQBytesMessage;
 import org.apache.activemq.command.ActiveMQDestination;
-import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.util.ByteSequence;
@@ -88,7 +87,7 @@ public final class AmqpEncoding {
   private static final Type<Boolean> FLAG =
       new Type<>(it -> Boolean.TRUE.equals(read(it)), AmqpValues::of);
   private static final Type<Byte> PRIORITY =
-      new Type<>(it -> (byte) Math.min(9, number(it, 4)), it -> fixed(0x50, 1, it));
+      new Type<>(it -> (byte) Math.clamp((byte) number(it, 4), 0, 9), it -> fixed(0x50, 1, it));
   private static final Type<Integer> COUNT =
       new Type<>(it -> (int) number(it, 0), it -> fixed(0x70, 4, it));
   private static final Type<Long> TIME = new Type<>(it -> number(it, 0), it -> fixed(0x83, 8, it));
@@ -96,12 +95,14 @@ public final class AmqpEncoding {
   private final Message message;
   private final SortedMap<Integer, List<ByteBuffer>> sections = new TreeMap<>();
   private final boolean raw;
+  private final boolean adoptsExpiry;
   private Map<String, Object> properties;
   private boolean changed;
 
   private AmqpEncoding(Message message) throws IOException {
     this.message = message;
     raw = isRaw(message);
+    adoptsExpiry = raw && !MessageCopies.mayBeDeadLetter(message); // a dead letter's has ended
     for (ByteBuffer section : AmqpValues.split(content(message))) {
       List<ByteBuffer> parts = AmqpValues.split(section.position(1));
       Object descriptor = read(parts.getFirst());
@@ -254,12 +255,9 @@ public final class AmqpEncoding {
     long ttl = Integer.toUnsignedLong(get(HEADER, 2, COUNT));
     long encoded = absolute != 0 || ttl == 0 ? absolute : arrival + ttl;
     long shown = message.getExpiration();
-    // The broker has ended the expiry of a dead letter.
-    if (raw
-        && shown == 0
-        && !properties.containsKey(ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY)) {
+    if (adoptsExpiry && shown == 0) {
       message.setExpiration(encoded);
-    } else if (absolute == 0 && ttl != 0 ? !isNear(encoded, shown) : encoded != shown) {
+    } else if ((absolute == 0 && ttl != 0) ? !isNear(encoded, shown) : encoded != shown) {
       long left = shown - message.getTimestamp();
       set(FIELDS, 8, TIME, shown);
       set(HEADER, 2, COUNT, shown != 0 && left > 0 && left < 1L << 32 ? (int) left : 0);
@@ -318,9 +316,10 @@ public final class AmqpEncoding {
 
   /** When the broker adds a property, it garbles the others' emoji. That is no correction. */
   private static boolean isSame(Object encoded, Object shown) {
-    return encoded instanceof String text && shown instanceof String copy && copy.contains("\ufffd")
-        ? copy.replace("\ufffd", "").equals(text.replaceAll("[^\\x01-\\ufffc]", ""))
-        : Objects.equals(encoded, shown);
+    if (encoded instanceof String text && shown instanceof String copy && copy.contains("\ufffd")) {
+      return copy.replace("\ufffd", "").equals(text.replaceAll("[^\\x01-\\ufffc]", ""));
+    }
+    return Objects.equals(encoded, shown);
   }
 
   private void property(int index, Type<String> type, String name) {

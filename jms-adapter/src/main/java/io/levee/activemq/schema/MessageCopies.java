@@ -235,6 +235,13 @@ public final class MessageCopies {
     return kind(message, message.getDestination()) == Kind.DEAD;
   }
 
+  /** Also true for a dead letter of another store, which may record no cause. */
+  static boolean mayBeDeadLetter(Message message) throws IOException {
+    return isDeadLetter(message)
+        || RawProperties.has(message, CAUSE)
+        || message.getDestination().getPhysicalName().contains("DLQ");
+  }
+
   /** Whether a fan-out may have put the id of {@code message} into other destinations too. */
   public static boolean isFannedOut(Message message) throws IOException {
     return kind(message, message.getDestination()).mayShareId();

@@ -99,8 +99,7 @@ public final class RawProperties {
       default -> {
         skipValue(in.position(start), 0);
         yield MarshallingSupport.unmarshalPrimitive(
-            new DataInputStream(
-                new ByteArrayInputStream(since(start, in))));
+            new DataInputStream(new ByteArrayInputStream(since(start, in))));
       }
     };
   }

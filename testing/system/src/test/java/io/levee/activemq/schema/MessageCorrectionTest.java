@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.levee.store.Bytes;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.HashMap;
@@ -113,7 +114,7 @@ final class MessageCorrectionTest {
     values.forEach(value -> properties.put("p" + properties.size(), value));
     properties.put("nothing", null);
     if (form == Stored.FALLBACK) {
-      properties.putAll(Map.of("uuid", new UUID(1, 2), "time", new Date(5)));
+      properties.putAll(Map.of("uuid", new UUID(1, 2), "time", Date.from(Instant.ofEpochMilli(5))));
     }
     message.setPriority((short) 200);
     message.setTtl(3_600_000);
@@ -153,6 +154,7 @@ final class MessageCorrectionTest {
     message.setMessageId(id);
     message.setDestination(new ActiveMQQueue("orders"));
     message.setBrokerInTime(message.getTimestamp());
+    message.onSend();
     if (form == Stored.COMPRESSED) {
       message.compress();
     }
@@ -204,9 +206,27 @@ final class MessageCorrectionTest {
   void aCorrectionKeepsTheTypesOfAllOtherValues(Stored form) throws Exception {
     Message sent = rich(form);
     ActiveMQMessage stored = store(sent, form);
-    Map<String, Object> set = Map.of("account", 7L, "a", (byte) -2, "b", (short) -2, "c", -2, "d", 2f, "e", 2d, "f", true, "g", "😀");
+    Map<String, Object> set =
+        Map.of(
+            "account",
+            7L,
+            "a",
+            (byte) -2,
+            "b",
+            (short) -2,
+            "c",
+            -2,
+            "d",
+            2f,
+            "e",
+            2d,
+            "f",
+            true,
+            "g",
+            "😀");
 
-    Message got = deliver(new MessageCorrection(set, Set.of("p1"), Optional.empty()).applyTo(stored));
+    Message got =
+        deliver(new MessageCorrection(set, Set.of("p1"), Optional.empty()).applyTo(stored));
 
     assertSameSections(deliver(stored), rich(form));
     sent.getApplicationProperties().getValue().putAll(set);
@@ -318,7 +338,14 @@ final class MessageCorrectionTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"JMSMessageID", "JMSXUserID", "JMS_AMQP_NATIVE", "levee_copy_of", "AMQ_SCHEDULED_DELAY", "JMSPriority"})
+      strings = {
+        "JMSMessageID",
+        "JMSXUserID",
+        "JMS_AMQP_NATIVE",
+        "levee_copy_of",
+        "AMQ_SCHEDULED_DELAY",
+        "JMSPriority"
+      })
   void aChangeThatNoConsumerWouldGetIsRefused(String name) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> setting(name, 10))
@@ -333,7 +360,8 @@ final class MessageCorrectionTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> setting("mood", "😀").applyTo(message))
         .withMessageContaining("'mood'");
-    assertThat(body(new MessageCorrection.Binary(Bytes.utf8("😀"))).applyTo(message).getContent().data)
+    assertThat(
+            body(new MessageCorrection.Binary(Bytes.utf8("😀"))).applyTo(message).getContent().data)
         .isEqualTo("😀".getBytes(UTF_8));
   }
 }

@@ -117,18 +117,19 @@ final class ShownContentTest {
   @BeforeEach
   void start() throws Exception {
     broker =
-        BrokerSetups.forCommands(Store.LEVEE, directory).with(it -> {
-          VirtualTopic topics = new VirtualTopic();
-          topics.setName("VirtualTopic.>");
-          BrokerSetups.setVirtual(it, topics);
-          it.addConnector("amqp://127.0.0.1:0").setName("NATIVE");
-          it.addConnector("amqp://127.0.0.1:0?transport.transformer=raw").setName("RAW");
-          it.addConnector("amqp://127.0.0.1:0?transport.transformer=jms").setName("JMS");
-          it.addConnector("stomp://127.0.0.1:0").setName("stomp");
-          it.addConnector(
-                  "mqtt://127.0.0.1:0?transport.subscriptionStrategy=mqtt-virtual-topic-subscriptions")
-              .setName("mqtt");
-        });
+        BrokerSetups.forCommands(Store.LEVEE, directory)
+            .with(it -> {
+              VirtualTopic topics = new VirtualTopic();
+              topics.setName("VirtualTopic.>");
+              BrokerSetups.setVirtual(it, topics);
+              it.addConnector("amqp://127.0.0.1:0").setName("NATIVE");
+              it.addConnector("amqp://127.0.0.1:0?transport.transformer=raw").setName("RAW");
+              it.addConnector("amqp://127.0.0.1:0?transport.transformer=jms").setName("JMS");
+              it.addConnector("stomp://127.0.0.1:0").setName("stomp");
+              it.addConnector(
+                      "mqtt://127.0.0.1:0?transport.subscriptionStrategy=mqtt-virtual-topic-subscriptions")
+                  .setName("mqtt");
+            });
     broker.start();
   }
 
@@ -143,12 +144,16 @@ final class ShownContentTest {
     park();
     long expiration = System.currentTimeMillis() + 5 * HOUR;
 
-    load(load, line -> {
-      line.put("priority", 8).put("correlationId", "c-2").put("jmsType", "refund");
-      line.put("replyTo", "topic://answers").put("groupId", "g-2").put("expiration", expiration);
-      line.withObject("properties").put("account", "right").put("größe", 7).remove("stale");
-      line.remove(List.of("id", "textId"));
-    });
+    load(
+        load,
+        line -> {
+          line.put("priority", 8).put("correlationId", "c-2").put("jmsType", "refund");
+          line.put("replyTo", "topic://answers")
+              .put("groupId", "g-2")
+              .put("expiration", expiration);
+          line.withObject("properties").put("account", "right").put("größe", 7).remove("stale");
+          line.remove(List.of("id", "textId"));
+        });
 
     assertArrivesAsShown(shown -> {
       assertThat(shown)
@@ -316,21 +321,23 @@ final class ShownContentTest {
       }
     }
 
-    load(Load.RESEND, line -> {
-      if (line.at("/properties/round").asInt() == 1) {
-        line.put("bodyType", "map").remove("rawBody");
-        line.putObject("body").put("total", 1_250);
-      }
-    });
+    load(
+        Load.RESEND,
+        line -> {
+          if (line.at("/properties/round").asInt() == 1) {
+            line.put("bodyType", "map").remove("rawBody");
+            line.putObject("body").put("total", 1_250);
+          }
+        });
 
     try (Connection connection = connect(Producer.NATIVE)) {
       Session session = connection.createSession();
       List<Message> got =
           io.levee.Jms.receiveMessages(session.createConsumer(session.createQueue("in.AMQP")), 8);
-      assertThat(((MapMessage) got.get(0)).getObject("total")).isEqualTo(125L);
+      assertThat(got.get(0).getBody(Map.class).get("total")).isEqualTo(125L);
       assertThat(got.get(3).getBody(Object.class)).isEqualTo("pay");
       for (Message edited : got.subList(4, 8)) {
-        assertThat(((MapMessage) edited).getObject("total")).isEqualTo(1_250);
+        assertThat(edited.getBody(Map.class).get("total")).isEqualTo(1_250);
       }
     }
   }
@@ -348,7 +355,8 @@ final class ShownContentTest {
             .replace("\"account\":", "\"dlqDeliveryFailureCause\":\"poison\",\"account\":"));
     Path copy = files.resolve("copy");
     succeed("import", file, copy);
-    Files.write(file, Files.readAllLines(file).stream().filter(it -> it.contains("\"id\"")).toList());
+    Files.write(
+        file, Files.readAllLines(file).stream().filter(it -> it.contains("\"id\"")).toList());
 
     for (Path store : List.of(directory, copy)) {
       succeed("import", file, store);
@@ -379,7 +387,15 @@ final class ShownContentTest {
       if (load == Load.IMPORT) {
         succeed("import", edited, directory);
       } else if (!lines.isEmpty()) {
-        succeed("resend", edited, "--queue", client.queue(), "--url", broker.url(), "--expired", "renew");
+        succeed(
+            "resend",
+            edited,
+            "--queue",
+            client.queue(),
+            "--url",
+            broker.url(),
+            "--expired",
+            "renew");
       }
     }
     if (load == Load.IMPORT) {
@@ -474,7 +490,7 @@ final class ShownContentTest {
       for (int i = 0; i < COUNT; i++) {
         Map<String, String> wanted = shown.get(i);
         String producersId = wanted.get("levee_copy_of");
-        if (producersId != null && client != Client.STOMP) {
+        if (wanted.get("id").contains("~copy-") && client != Client.STOMP) {
           wanted.put("id", producersId);
         }
         wanted.keySet().removeIf(name -> !isVisible(client, name));
@@ -495,9 +511,13 @@ final class ShownContentTest {
 
   private static List<Map<String, String>> browse(Path store, String queue) throws Exception {
     List<Map<String, String>> all = new ArrayList<>();
-    for (JsonNode message : succeed("browse", store, "queue://" + queue, "--json").json().get("messages")) {
+    for (JsonNode message :
+        succeed("browse", store, "queue://" + queue, "--json").json().get("messages")) {
       Map<String, String> shown = new TreeMap<>();
-      message.get("properties").properties().forEach(it -> shown.put(it.getKey(), it.getValue().asText()));
+      message
+          .get("properties")
+          .properties()
+          .forEach(it -> shown.put(it.getKey(), it.getValue().asText()));
       JsonNode headers = message.get("headers");
       Map.of(
               "destination", "JMSDestination",
@@ -621,7 +641,9 @@ final class ShownContentTest {
       default ->
           started(
               new JmsConnectionFactory(
-                      "amqp://127.0.0.1:" + broker.port(protocol.name()) + "?jms.validatePropertyNames=false")
+                      "amqp://127.0.0.1:"
+                          + broker.port(protocol.name())
+                          + "?jms.validatePropertyNames=false")
                   .createConnection(USER, PASSWORD));
     };
   }
