@@ -1,5 +1,6 @@
 package io.levee.shell;
 
+import io.levee.store.topic.Delivery;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.levee.store.topic.ConsumerGroup;
 import io.levee.store.topic.Deliveries;
@@ -37,6 +38,12 @@ record Read(TableName table, Optional<String> consumer, Optional<Long> after, in
     Optional<OpenTransaction> transaction = session.transaction();
     Deliveries deliveries = group.poll(Math.min(limit, GroupOptions.MAX_IN_FLIGHT));
     transaction.ifPresent(open -> open.take(group, deliveries.messages()));
+    if (!deliveries.messages().isEmpty()) {
+      // The ACK may come from a later shell. Unlike a deadline, a delay outlasts this one.
+      group.retry(
+          deliveries.messages().stream().map(Delivery::position).toList(),
+          group.info().options().ackDeadlineMillis());
+    }
     return deliveries;
   }
 

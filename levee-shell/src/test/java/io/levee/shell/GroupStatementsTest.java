@@ -45,6 +45,16 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
+  void aMessageStaysWithItsReaderFromOneShellToTheNext() {
+    does(GROUP + ";" + READ);
+    reopen();
+    assertThat(reads(READ)).isEmpty();
+    reopen();
+    assertThat(says("ACK mail FOR CONSUMER 'mailer' AT 1;")).isEqualTo("{'acknowledged':1}");
+    assertThat(reads(READ)).isEqualTo("2");
+  }
+
+  @Test
   void severalAreSettledAtOnceAndNothingTwice() {
     does(GROUP + " IN FLIGHT 10;" + READ);
     assertThat(says("ACK mail FOR CONSUMER 'mailer' AT 1, 3, 9;")).isEqualTo("{'acknowledged':2}");

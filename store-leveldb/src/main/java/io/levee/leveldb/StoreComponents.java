@@ -1,5 +1,7 @@
 package io.levee.leveldb;
 
+import io.levee.leveldb.lease.CrashIsolation;
+import io.levee.store.worker.MonotonicClock;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.archive.write.Archiver;
@@ -158,8 +160,9 @@ final class StoreComponents {
     collections = new CollectionReader(gateway, engine, visible.collections(), damaged);
     TopicPages pages = new TopicPages(engine, visible.topics(), options.clock(), damaged);
     LeaseTiming timing = LeaseTiming.of(options.clock());
-    topics = new StoredTopics(gateway, visible.topics(), pages, image::takeContentId, timing);
-    workQueues = new WorkQueues(gateway, visible, messages, options.clock(), timing, readOnly);
+    CrashIsolation isolation = new CrashIsolation(MonotonicClock.replacingSystem(options.clock()));
+    topics = new StoredTopics(gateway, visible.topics(), pages, image::takeContentId, timing, isolation);
+    workQueues = new WorkQueues(gateway, visible, messages, options.clock(), timing, isolation, readOnly);
     housekeeper =
         new Housekeeper(
             options.housekeepingIntervalMillis(),

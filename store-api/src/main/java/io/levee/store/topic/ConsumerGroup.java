@@ -16,6 +16,15 @@ import java.util.List;
  * StoreTransaction#acknowledge(Delivery) acknowledge the delivery in the transaction} that writes
  * the effect.
  *
+ * <p>A restart or a change of leader ends all deadlines, so the messages that workers had are
+ * available again at once. They can still be settled until they are redelivered. A message that waits
+ * for a retry keeps its time.
+ *
+ * <p>An interrupted delivery does not count towards the {@linkplain GroupOptions#maxDeliveries
+ * limit}, because another message may have killed the process. After two in a row, a group with a
+ * dead-letter topic returns the message alone, and nothing else until it is settled or its deadline
+ * passes. A restart during that time counts.
+ *
  * <p>The methods that take a {@link Delivery} return {@code false} and change nothing if it is no
  * longer valid.
  *

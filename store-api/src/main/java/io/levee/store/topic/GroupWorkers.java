@@ -1,5 +1,7 @@
 package io.levee.store.topic;
 
+import io.levee.store.worker.TrackedDelivery;
+import io.levee.store.worker.TrackedGroup;
 import io.levee.store.ConsumerOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
@@ -129,7 +131,7 @@ final class GroupWorkers extends WorkerPool<Delivery> {
   private Settlement slowedDown(Delivery delivery, Settlement retry) {
     GroupOptions options = group.info().options();
     if (options.maxDeliveries() > 0) {
-      return delivery.deliveries() > options.maxDeliveries() // the group could not give up on it
+      return attempt(delivery) > options.maxDeliveries() // the group could not give up on it
           ? Settlement.retryAfterMillis(options.ackDeadlineMillis())
           : retry;
     }
@@ -137,6 +139,15 @@ final class GroupWorkers extends WorkerPool<Delivery> {
     return attempt > 0 && options.backoffMillis().isEmpty() && retry.delayMillis().isEmpty()
         ? Settlement.retryAfterMillis(WorkQueueOptions.DEFAULT.backoffMillis(attempt))
         : retry;
+  }
+
+  private int attempt(Delivery delivery) {
+    return group instanceof TrackedGroup tracked ? tracked.attempt(delivery) : delivery.deliveries();
+  }
+
+  @Override
+  protected TrackedDelivery tracker(Delivery delivery) {
+    return group instanceof TrackedGroup tracked ? tracked.track(delivery) : null;
   }
 
   @Override
@@ -159,12 +170,12 @@ final class GroupWorkers extends WorkerPool<Delivery> {
     return delivery.deliveries();
   }
 
-  /** A group counts every delivery, so it would give up on a message after its last one. */
+  /** A released delivery counts, so the group would give up on a message after its last one. */
   @Override
   protected boolean survivesRelease(Delivery delivery) {
     try {
       GroupOptions options = group.info().options();
-      return options.deadLetterTopic().isEmpty() || delivery.deliveries() < options.maxDeliveries();
+      return options.deadLetterTopic().isEmpty() || attempt(delivery) < options.maxDeliveries();
     } catch (StoreException gone) {
       return true; // the handler can no longer commit
     }

@@ -13,6 +13,9 @@ import java.time.Duration;
  * <p>The consumer extends a message's deadline while its handler runs, and interrupts the handler
  * after {@link ConsumerOptions#maxRunMillis}. A message never occupies two of its workers.
  *
+ * <p>A message whose handler was running at two crashes in a row runs alone, while the store's other
+ * consumers wait. Only a crash during such a run counts towards the delivery limit.
+ *
  * <p>If the group has neither a backoff nor a delivery limit, a failing message gets ten deliveries
  * at once, and then the backoff of {@link io.levee.store.WorkQueueOptions#DEFAULT}.
  *
@@ -66,10 +69,8 @@ public final class TopicConsumer implements AutoCloseable {
    * temporary refusal by the store {@linkplain DeliveryHandler#ended ends} the consumer instead of
    * being retried, and the group keeps the messages.
    *
-   * <p>It can return with messages unprocessed. After a crash, the dead process's deliveries count
-   * as in flight until their {@linkplain GroupOptions#ackDeadlineMillis deadline}. Until then they
-   * are not available, and if they fill {@link GroupOptions#maxInFlight}, neither is any later
-   * message. Keep the consumer running, or drain a new one after the deadline.
+   * <p>It does not wait for a message that waits for a retry, or that another worker has. If such
+   * messages fill {@link GroupOptions#maxInFlight}, no later message is available either.
    */
   public void drain() {
     workers.drain();

@@ -126,6 +126,11 @@ public abstract class WorkerPool<D> {
   /** Reports why the pool stopped by itself. */
   protected abstract void ended(Throwable reason);
 
+  /** Returns what reports the runs of a delivery to its store, or null if that takes no reports. */
+  protected TrackedDelivery tracker(D delivery) {
+    return delivery instanceof TrackedDelivery tracked ? tracked : null;
+  }
+
   /** See {@link Transactor#interruptedByClose}. */
   protected void interruptedByClose(Thread worker) {}
 
@@ -366,7 +371,8 @@ public abstract class WorkerPool<D> {
   private Runnable commitOrDecide(D delivery, Job<D> job) {
     try {
       Runnable run = () -> transact(transaction -> runHandler(delivery, transaction, job));
-      return retrying(() -> runTracked(delivery, run)) ? () -> {} : () -> release(delivery);
+      TrackedDelivery tracked = tracker(delivery);
+      return retrying(() -> runTracked(tracked, run)) ? () -> {} : () -> release(delivery);
     } catch (NotAcknowledged e) {
       if (e.settlement != null) {
         return () -> settle(delivery, e.settlement);
@@ -392,8 +398,8 @@ public abstract class WorkerPool<D> {
    * A job that is blocked, for example by a full disk, neither keeps others from running nor counts
    * as running at a crash. Returns false if the job was removed or taken over before it began.
    */
-  private boolean runTracked(D delivery, Runnable run) {
-    if (!(delivery instanceof TrackedDelivery tracked)) {
+  private boolean runTracked(TrackedDelivery tracked, Runnable run) {
+    if (tracked == null) {
       run.run();
       return true;
     }

@@ -1,5 +1,6 @@
 package io.levee.leveldb.change;
 
+import io.levee.leveldb.key.CrashMarks;
 import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.InFlightRecord;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  * redelivery time. Used only under the writer lock, and by recovery before the first commit.
  *
  * <p>A message is due at its stored time, unless it has a lease by the monotonic clock. Such a
- * lease is not stored, so the stored time applies after a restart.
+ * lease is not stored, because an opening of the store ends every lease.
  */
 public final class GroupImage {
 
@@ -55,6 +56,7 @@ public final class GroupImage {
   private final NavigableSet<Due> byStoreClock = new TreeSet<>();
   private final NavigableSet<Due> byMonotonicClock = new TreeSet<>();
   private GroupRecord record;
+  private long alone;
 
   GroupImage(GroupRecord record) {
     this.record = record;
@@ -77,6 +79,17 @@ public final class GroupImage {
   /** A message that is dispatched and not settled. */
   public Optional<InFlightRecord> find(long position) {
     return Optional.ofNullable(inFlight.get(position)).map(Flight::record);
+  }
+
+  /** When the lease of a message in flight ends by the monotonic clock, if that measures it. */
+  public OptionalLong leaseEnd(long position) {
+    Flight flight = inFlight.get(position);
+    return flight.monotonic ? OptionalLong.of(flight.due.atMillis) : OptionalLong.empty();
+  }
+
+  /** The position of the message that a worker runs alone, or 0. */
+  public long alone() {
+    return alone;
   }
 
   /** The positions of all messages in flight, in order. */
@@ -119,12 +132,16 @@ public final class GroupImage {
     Flight before = inFlight.remove(position);
     if (before != null) {
       scheduleOf(before).remove(before.due);
+      alone = alone == position ? 0 : alone;
     }
     if (flight.isPresent()) {
       Due due = new Due(leaseEndMillis.orElse(flight.get().dueAtMillis()), position);
       Flight now = new Flight(flight.get(), leaseEndMillis.isPresent(), due);
       inFlight.put(position, now);
       scheduleOf(now).add(due);
+      if (CrashMarks.crashedAlone(now.record.unfinished()) && !now.record.isInterrupted()) {
+        alone = position;
+      }
     }
   }
 

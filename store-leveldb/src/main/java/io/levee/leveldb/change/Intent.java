@@ -1,5 +1,7 @@
 package io.levee.leveldb.change;
 
+import java.util.function.UnaryOperator;
+import io.levee.leveldb.key.InFlightRecord;
 import io.levee.leveldb.key.Beginning;
 import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.DelayedEntryRecord;
@@ -404,6 +406,7 @@ public sealed interface Intent {
    * messages before that.
    *
    * @param monotonic whether the monotonic clock measures their leases
+   * @param tracked whether a consumer polls, which marks and isolates the runs of its handler
    */
   record Poll(
       int topicId,
@@ -412,6 +415,7 @@ public sealed interface Intent {
       long first,
       long lapsed,
       boolean monotonic,
+      boolean tracked,
       PollListener handedOut)
       implements Intent {
     @Override
@@ -441,8 +445,10 @@ public sealed interface Intent {
     ACKNOWLEDGE,
     /** It is redelivered after a delay. */
     RETRY,
-    /** Like {@link #RETRY}, but the monotonic clock measures the delay while the store is open. */
+    /** Its worker keeps it for the delay, or until the store closes. */
     EXTEND,
+    /** Like {@link #EXTEND}, but the monotonic clock measures the delay. */
+    EXTEND_MONOTONIC,
     /** It goes to the dead-letter topic. Without one, it is redelivered after a delay. */
     REJECT
   }
@@ -476,6 +482,10 @@ public sealed interface Intent {
       return 64L + 64L * positions.size();
     }
   }
+
+  /** Change the record of the one delivery that {@code delivery} names, and keep its deadline. */
+  record AmendDelivery(SettleDeliveries delivery, UnaryOperator<InFlightRecord> change)
+      implements Intent {}
 
   /** Append a message to a topic when it is due. */
   record Delay(String topic, Due due, PackedMessages message) implements Growing {

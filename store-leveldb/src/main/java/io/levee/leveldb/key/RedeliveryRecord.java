@@ -10,7 +10,7 @@ package io.levee.leveldb.key;
  *
  * @param count the number of failed attempts
  * @param dueAtMillis when the wait for a retry ends, or 0 if the message is not waiting
- * @param unfinished a consumer's mark for a run that has not ended; see {@code CrashIsolation}
+ * @param unfinished a consumer's mark for a run that has not ended; see {@link CrashMarks}
  */
 public record RedeliveryRecord(int count, long dueAtMillis, int unfinished) {
 

@@ -22,20 +22,18 @@ import java.util.function.BooleanSupplier;
  * One delivery of a message. It is valid until its {@link LeaseTable} revokes it, which a takeover
  * does before it commits anything. The writer checks that when it plans an acknowledgement.
  */
-public final class Lease implements QueueDelivery, TrackedDelivery {
+public final class Lease extends TrackedRun implements QueueDelivery {
 
   private final StoredWorkQueue source;
   private final LeaseTable table;
   private final StoredMessage message;
   private final RedeliveryRecord state;
-  private volatile boolean marked; // written under this lock
-  private boolean alone; // guarded by this
-  private boolean announced; // used by the worker only
   private volatile boolean valid = true;
   private volatile boolean prepared;
   private volatile boolean rolledBack;
 
   Lease(StoredWorkQueue source, LeaseTable table, Queued queued) {
+    super(source.isolation(), queued.state().unfinished());
     this.source = source;
     this.table = table;
     this.message = queued.message();
@@ -66,86 +64,31 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
   }
 
   @Override
-  public boolean enter(BooleanSupplier wanted) {
-    return source.isolation().enter(this, wanted);
-  }
-
-  /** Returns true at a suspect's first run, and then logs why the other jobs wait. */
-  boolean takeTurnToWait() {
-    boolean first = !announced;
-    if (first) {
-      announced = true;
-      ConsumerLog.warn(
-          ("Message %s of %s was running at two or more crashes in a row. It now runs alone, so"
-                  + " the other queue jobs of this store wait for it.")
-              .formatted(position(), queue()));
-    }
-    return first;
-  }
-
-  synchronized void runAlone() {
-    alone = true;
-  }
-
-  /** Called by another worker. A crash from now on must not count against this job. */
-  synchronized void stopRunningAlone() {
-    alone = false;
-    if (marked) {
-      markIfPossible(CrashIsolation.runningMark(state.unfinished(), false));
-    }
+  protected boolean needsMark() {
+    return !state.equals(RedeliveryRecord.NONE) || table.marksRuns(position().lane());
   }
 
   @Override
-  public synchronized void recordStart() {
-    if (!state.equals(RedeliveryRecord.NONE) || table.marksRuns(position().lane())) {
-      source.mark(this, CrashIsolation.runningMark(state.unfinished(), alone));
-      marked = true;
-    }
+  protected void storeMark(int mark) {
+    source.mark(this, mark);
   }
 
   @Override
-  public synchronized void forgetStart() {
-    if (marked && markIfPossible(state.unfinished())) {
-      marked = false;
-    }
-  }
-
-  /** A refusal means that the job was settled meanwhile, or that the store takes no commits. */
-  private boolean markIfPossible(int mark) {
-    try {
-      source.mark(this, mark);
-      return true;
-    } catch (StoreException e) {
-      if (e.code() != Code.DELIVERY_LAPSED && e.code() != Code.MESSAGE_HELD) {
-        ConsumerLog.warn(
-            "Could not update the state of message %s of %s. A restart can count as its crash. %s"
-                .formatted(position(), queue(), e.getMessage()));
-      }
-      return false;
-    }
+  protected String subject() {
+    return position() + " of " + queue();
   }
 
   @Override
   public void leave() {
-    if (marked && state.equals(RedeliveryRecord.NONE)) {
+    if (isMarked() && state.equals(RedeliveryRecord.NONE)) {
       table.runEnded(position().lane());
     }
-    source.isolation().leave(this);
-    if (CrashIsolation.isSuspect(state.unfinished())) {
-      synchronized (this) {
-        alone = false;
-      }
-    }
+    super.leave();
   }
 
   /** Returns the delivery state at the time of the receive. */
   RedeliveryRecord state() {
     return state;
-  }
-
-  /** Whether the start of this run is stored. */
-  boolean isMarked() {
-    return marked;
   }
 
   /** Returns the acknowledgement for a transaction of the store behind {@code access}. */

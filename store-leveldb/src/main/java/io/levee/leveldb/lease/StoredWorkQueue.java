@@ -1,5 +1,6 @@
 package io.levee.leveldb.lease;
 
+import io.levee.leveldb.key.CrashMarks;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.StoreGateway;
 import io.levee.store.CommitDurability;
@@ -98,7 +99,7 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
       int failed = lease.message().redeliveries();
       if (claim.get().takeover()) {
         takeOver(lease);
-      } else if (CrashIsolation.crashedAlone(lease.state().unfinished())) {
+      } else if (CrashMarks.crashedAlone(lease.state().unfinished())) {
         countCrash(lease);
       } else if (!isLastAttempt(failed, options)) {
         return Optional.of(lease);
@@ -128,7 +129,7 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
   private void takeOver(Lease expired) {
     Optional<String> channel = channelAfter(expired.attempt(), expired.options());
     String reason = expired.takeoverReason();
-    int mark = CrashIsolation.countedMark(expired.state().unfinished());
+    int mark = CrashMarks.countedMark(expired.state().unfinished());
     if (recordFailure(expired, expired.attempt(), channel, reason, 0, mark) && channel.isEmpty()) {
       ConsumerLog.warn(
           "Redelivering message %s of %s after attempt %d: %s."
@@ -148,7 +149,7 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
             channel,
             CRASHED,
             backoff,
-            CrashIsolation.countedMark(lease.state().unfinished()))
+            CrashMarks.countedMark(lease.state().unfinished()))
         && channel.isEmpty()) {
       ConsumerLog.warn(
           "Attempt %d at message %s of %s failed: %s. It is retried in %d ms."

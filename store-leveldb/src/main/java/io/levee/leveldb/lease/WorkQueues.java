@@ -47,6 +47,7 @@ public final class WorkQueues implements QueueObserver {
       MessageReader messages,
       InstantSource clock,
       LeaseTiming timing,
+      CrashIsolation isolation,
       boolean readOnly) {
     this.gateway = gateway;
     this.visible = visible;
@@ -54,7 +55,7 @@ public final class WorkQueues implements QueueObserver {
     this.clock = clock;
     this.timing = timing;
     this.readOnly = readOnly;
-    this.isolation = new CrashIsolation(MonotonicClock.replacingSystem(clock));
+    this.isolation = isolation;
   }
 
   /** Implements {@link MessageStore#workQueue} for {@code store}. */

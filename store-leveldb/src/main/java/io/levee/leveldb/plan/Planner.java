@@ -39,6 +39,7 @@ public final class Planner {
       case Intent.AppendDue due -> DelayPlanner.appendDue(due, draft);
       case Intent.AdvanceReader advance -> ReaderPlanner.advance(advance, draft);
       case Intent.Poll poll -> PollPlanner.poll(poll, draft);
+      case Intent.AmendDelivery amend -> GroupPlanner.amend(amend, draft);
       case Intent.SettleDeliveries settle -> GroupPlanner.settle(settle, draft);
       case Intent.AcknowledgeLease leased -> QueuePlanner.acknowledge(leased, draft);
       case Intent.EnqueueDelayed delayed -> QueueDelayPlanner.enqueue(delayed, draft);

@@ -290,7 +290,7 @@ public final class Recovery {
         (key, value) -> {
           GroupImage group = byId.get(List.of(Keys.idOf(key), Keys.groupOf(key)));
           if (group != null) { // otherwise a fence key, or an orphan for StoreCheck to report
-            InFlightRecord flight = InFlightRecord.fromBytes(key, value);
+            InFlightRecord flight = InFlightRecord.fromBytes(key, value).reopened();
             group.put(Keys.positionOfFlight(key), Optional.of(flight), OptionalLong.empty());
           }
         });

@@ -1,5 +1,12 @@
 package io.levee.leveldb.topic;
 
+import io.levee.leveldb.key.InFlightRecord;
+import io.levee.leveldb.lease.TrackedRun;
+import io.levee.store.worker.TrackedDelivery;
+import io.levee.store.worker.TrackedGroup;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.Settling;
@@ -28,7 +35,7 @@ import java.util.function.IntConsumer;
  * A consumer group: dispatches a topic's messages to workers, and commits their acknowledgements,
  * retries and rejections.
  */
-public final class StoredGroup implements ConsumerGroup, LeaseSource {
+public final class StoredGroup implements ConsumerGroup, LeaseSource, TrackedGroup {
 
   /**
    * The pause after a poll that got nothing although a message is due. A prepared branch may hold
@@ -40,20 +47,72 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource {
   private final String name;
   private final StoredTopics topics;
   private final StoreGateway gateway;
+  private final boolean ofConsumer;
   private final LeaseTiming timing;
 
   StoredGroup(
-      String topic, String name, StoredTopics topics, StoreGateway gateway, LeaseTiming timing) {
+      String topic, String name, StoredTopics topics, StoreGateway gateway, boolean ofConsumer) {
     this.topic = topic;
     this.name = Objects.requireNonNull(name, "group");
     this.topics = topics;
     this.gateway = gateway;
-    this.timing = timing;
+    this.ofConsumer = ofConsumer;
+    this.timing = ofConsumer ? topics.timing().forConsumer() : topics.timing();
   }
 
   @Override
   public StoredGroup forConsumer() {
-    return new StoredGroup(topic, name, topics, gateway, timing.forConsumer());
+    return new StoredGroup(topic, name, topics, gateway, true);
+  }
+
+  @Override
+  public int attempt(Delivery delivery) {
+    return delivery.deliveries() - stored(delivery).map(InFlightRecord::excused).orElse(0);
+  }
+
+  /** A first delivery has neither a mark nor an excuse, and so costs no read. */
+  private Optional<InFlightRecord> stored(Delivery delivery) {
+    return delivery.deliveries() == 1
+        ? Optional.empty()
+        : topics.reading(
+            topic, view -> topics.pages().inFlight(view, delivery.groupId(), delivery.position()));
+  }
+
+  @Override
+  public TrackedDelivery track(Delivery delivery) {
+    int received = stored(delivery).map(InFlightRecord::unfinished).orElse(0);
+    return new TrackedRun(topics.isolation, received) {
+      /** The consumer then releases the message, whose handler has not run. */
+      @Override
+      public boolean enter(BooleanSupplier wanted) {
+        boolean entered = super.enter(wanted);
+        if (!entered) {
+          amend(delivery, InFlightRecord::excusing);
+        }
+        return entered;
+      }
+
+      /** Until a crash, the stored lease serves as the mark. */
+      @Override
+      protected boolean needsMark() {
+        return received > 0;
+      }
+
+      @Override
+      protected void storeMark(int mark) {
+        amend(delivery, flight -> flight.marked(mark));
+      }
+
+      @Override
+      protected String subject() {
+        return "%d of topic %s in group %s".formatted(delivery.position(), topic, name);
+      }
+    };
+  }
+
+  private void amend(Delivery delivery, UnaryOperator<InFlightRecord> change) {
+    Intent amend = new Intent.AmendDelivery(settling(delivery, true, extension(), 0, _ -> {}), change);
+    gateway.executeThroughInterrupts(List.of(amend), CommitDurability.BUFFERED);
   }
 
   @Override
@@ -148,7 +207,7 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource {
               long first = topics.pages().firstHeld(view);
               long lapsed = topics.pages().lapsedBefore(view, first);
               return new Intent.Poll(
-                  view.id(), name, limit, first, lapsed, timing.isMonotonic(), handedOut);
+                  view.id(), name, limit, first, lapsed, timing.isMonotonic(), ofConsumer, handedOut);
             });
     gateway.executeThroughInterrupts(List.of(poll), CommitDurability.BUFFERED);
     handedOut.logWarnings();
@@ -215,14 +274,13 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource {
     requireDelay(millis);
     gateway.execute(
         deliveries.stream()
-            .map(each -> settling(each, false, extension(), millis, count -> {}))
+            .<Intent>map(each -> settling(each, false, extension(), millis, count -> {}))
             .toList(),
         CommitDurability.BUFFERED);
   }
 
-  /** By the store's clock, an extension is the same as a retry. */
   private Settling extension() {
-    return timing.isMonotonic() ? Settling.EXTEND : Settling.RETRY;
+    return timing.isMonotonic() ? Settling.EXTEND_MONOTONIC : Settling.EXTEND;
   }
 
   @Override
@@ -246,7 +304,7 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource {
   /**
    * Returns an intent that settles this delivery only, and not a later redelivery of its message.
    */
-  public static Intent settling(
+  public static Intent.SettleDeliveries settling(
       Delivery delivery, boolean strict, Settling how, long delayMillis, IntConsumer counted) {
     return new Intent.SettleDeliveries(
         delivery.topic(),

@@ -190,7 +190,7 @@ final class StoredTopic implements Topic {
 
   @Override
   public ConsumerGroup group(String group) {
-    StoredGroup found = new StoredGroup(name, group, topics, gateway, topics.timing());
+    StoredGroup found = new StoredGroup(name, group, topics, gateway, false);
     found.info();
     return found;
   }

@@ -1,5 +1,6 @@
 package io.levee.leveldb.topic;
 
+import io.levee.leveldb.lease.CrashIsolation;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
@@ -53,6 +54,7 @@ public final class StoredTopics implements Topics {
   private final TopicPages pages;
   private final LongSupplier numbers;
   private final LeaseTiming timing;
+  final CrashIsolation isolation;
 
   /** {@code numbers} supplies a unique number for each delayed message. */
   public StoredTopics(
@@ -60,12 +62,13 @@ public final class StoredTopics implements Topics {
       VisibleTopics visible,
       TopicPages pages,
       LongSupplier numbers,
-      LeaseTiming timing) {
+      LeaseTiming timing, CrashIsolation isolation) {
     this.gateway = gateway;
     this.visible = visible;
     this.pages = pages;
     this.numbers = numbers;
     this.timing = timing;
+    this.isolation = isolation;
   }
 
   @Override

@@ -115,7 +115,7 @@ final class RecordSamples {
           of(
               InFlightRecord.class,
               InFlightRecord::fromBytes,
-              new InFlightRecord(1, 2).toBytes(KEY)),
+              new InFlightRecord(1, 2, true, 3, 1).toBytes(KEY)),
           of(ItemRecord.class, ItemRecord::fromBytes, new ItemRecord(TEXT).toBytes(KEY)),
           of(
               MessagePack.class,

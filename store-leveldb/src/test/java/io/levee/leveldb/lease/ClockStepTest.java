@@ -170,14 +170,13 @@ class ClockStepTest {
   }
 
   @Test
-  void theStoredDeadlineOfAGroupAppliesAfterARestart() {
+  void aRestartEndsTheDeadlineOfAGroupEvenIfTheClockWentBack() {
     LeaseSource.forConsumer(ConsumerGroup.class, groupWith(1, DEADLINE)).poll(1);
     store.close();
     store = open();
     ConsumerGroup group = store.topics().get("events").group("workers");
-    assertThat(group.poll(1).messages()).isEmpty();
 
-    step(2 * HOUR);
+    step(-2 * HOUR);
 
     assertThat(group.poll(1).messages()).extracting(Delivery::deliveries).containsExactly(2);
   }

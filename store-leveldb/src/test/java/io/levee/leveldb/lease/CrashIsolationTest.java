@@ -5,6 +5,16 @@ import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static io.levee.testkit.contract.StoreContractCase.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.store.Bytes;
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.levee.store.topic.ConsumerGroup;
+import io.levee.store.topic.DeliveryHandler;
+import io.levee.store.topic.GroupOptions;
+import io.levee.store.topic.Seek;
+import io.levee.store.topic.Topic;
+import io.levee.store.topic.TopicConsumer;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicOptions;
 import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
@@ -116,6 +126,99 @@ class CrashIsolationTest {
     restart();
 
     assertThat(attemptOfNext()).as("only the last crash was alone").isEqualTo(2);
+  }
+
+  @Test
+  void aGroupsKillerSparesItsNeighboursOtherGroupsAndQueues() {
+    append("killer", "neighbour");
+    send(JOBS, "bystander");
+    for (int crash = 0; crash < 2; crash++) {
+      startBlocked();
+      TopicConsumer.start(store, group("killed"), 2, blockingDelivery());
+      TopicConsumer.start(store, group("other"), 2, blockingDelivery());
+      eventually().until(() -> started.get() == 5);
+      restart();
+    }
+
+    started.set(0);
+    TopicConsumer.start(store, group("killed"), 1, blockingDelivery());
+    eventually().until(() -> started.get() == 1);
+    TopicConsumer.start(store, group("killed"), 1, blockingDelivery());
+    TopicConsumer.start(store, group("other"), 2, blockingDelivery());
+    QueueConsumer.start(store, queue(JOBS), 1, blocking());
+    eventually().until(() -> group("other").info().redelivered() == 4);
+    awaitWaitingJob();
+    assertThat(started).hasValue(1);
+    restart();
+
+    assertThat(drain("killed")).containsExactly("neighbour");
+    assertThat(drain("other")).containsExactly("killer", "neighbour");
+    assertThat(store.topics().get("dead").read(Seek.after(0), 10).messages())
+        .extracting(letter -> letter.message().value().toUtf8())
+        .containsExactly("killer");
+    assertThat(attemptOfNext()).isOne();
+  }
+
+  @Test
+  void aGroupsMessageThatWaitsBehindASuspectAtACloseKeepsItsAttempt() {
+    sendSuspect();
+    append("waits");
+    startBlocked();
+    TopicConsumer consumer = TopicConsumer.start(store, group("g"), 1, blockingDelivery());
+    awaitWaitingJob();
+
+    consumer.close();
+    unblocked.complete(null);
+
+    assertThat(drain("g")).containsExactly("waits");
+  }
+
+  @Test
+  void aFailureAfterCrashesIsRetriedAtOnceWithinTheLimit() {
+    append("fails once");
+    group("g").alter(group("g").info().options().givingUpAfter(2));
+    for (int crash = 0; crash < 2; crash++) {
+      group("g").poll(1);
+      restart();
+    }
+
+    TopicConsumer.start(store, group("g"), 1,
+            (delivery, _) -> delivery.deliveries() == 3 ? Settlement.RETRY : Settlement.ACKNOWLEDGE)
+        .drain();
+
+    assertThat(group("g").info().committed()).isOne();
+    assertThat(group("g").info().givenUp()).isZero();
+  }
+
+  private void append(String... values) {
+    store.topics().create("dead", TopicOptions.KEEP_ALL);
+    Topic events = store.topics().create("events", TopicOptions.KEEP_ALL);
+    List.of(values).forEach(value -> events.append(TopicMessage.of(Bytes.utf8(value))));
+  }
+
+  /** With a single attempt, one crash that counts is too many. */
+  private ConsumerGroup group(String name) {
+    GroupOptions options = GroupOptions.withAckDeadlineMillis(600_000).holding(2);
+    return store.topics().get("events")
+        .createGroupIfAbsent(name, options.givingUpAfter(1).deadLetteringTo("dead"));
+  }
+
+  private DeliveryHandler blockingDelivery() {
+    return (_, _) -> {
+      CompletableFuture<Void> until = unblocked;
+      started.incrementAndGet();
+      until.join();
+      return Settlement.ACKNOWLEDGE;
+    };
+  }
+
+  private List<String> drain(String group) {
+    List<String> handled = new CopyOnWriteArrayList<>();
+    TopicConsumer.start(store, group(group), 1, (delivery, _) -> {
+      handled.add(delivery.message().message().value().toUtf8());
+      return Settlement.ACKNOWLEDGE;
+    }).drain();
+    return handled;
   }
 
   private void runBesideAnotherJobAfter(Duration limit) {

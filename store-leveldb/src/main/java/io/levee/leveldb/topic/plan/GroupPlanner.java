@@ -164,6 +164,16 @@ public final class GroupPlanner {
             .formatted(position, intent.topic(), intent.group()));
   }
 
+  public static void amend(Intent.AmendDelivery intent, Draft draft) {
+    int id = draft.topics().require(intent.delivery().topic());
+    long position = intent.delivery().positions().getFirst();
+    GroupImage group = requireHandedOut(id, intent.delivery(), position, draft);
+    draft.add(
+        new InFlightChanged(id, intent.delivery().group(), group.record().id(), position,
+            group.find(position).map(intent.change()), group.leaseEnd(position)));
+    draft.outcome(Status.APPLIED, null);
+  }
+
   public static void settle(Intent.SettleDeliveries intent, Draft draft) {
     int id = draft.topics().require(intent.topic());
     GroupImage group = draft.topics().group(id, intent.group());
@@ -192,14 +202,13 @@ public final class GroupPlanner {
     Optional<InFlightRecord> after = Optional.empty();
     switch (intent.how()) {
       case ACKNOWLEDGE -> {}
-      case RETRY, EXTEND ->
-          after =
-              Optional.of(
-                  new InFlightRecord(dueAt(intent, group, flight, draft), flight.deliveries()));
+      case RETRY -> after = Optional.of(flight.waitingUntil(dueAt(intent, group, flight, draft)));
+      case EXTEND, EXTEND_MONOTONIC ->
+          after = Optional.of(flight.leasedUntil(draft.inMillis(intent.delayMillis())));
       case REJECT -> after = reject(id, intent.group(), group, position, flight, draft);
     }
     OptionalLong leaseEnd =
-        intent.how() == Intent.Settling.EXTEND
+        intent.how() == Intent.Settling.EXTEND_MONOTONIC
             ? OptionalLong.of(MonotonicClock.INSTANCE.inMillis(intent.delayMillis()))
             : OptionalLong.empty();
     draft.add(
@@ -213,7 +222,7 @@ public final class GroupPlanner {
     if (options.deadLetterTopic().isEmpty()) {
       long backoff = options.backoffMillis(flight.deliveries());
       long delay = backoff > 0 ? backoff : options.ackDeadlineMillis(); // or a worker would spin
-      return Optional.of(new InFlightRecord(draft.inMillis(delay), flight.deliveries()));
+      return Optional.of(flight.waitingUntil(draft.inMillis(delay)));
     }
     GroupDeadLetterPlanner.on(id, name, group.record(), position, flight.deliveries(), draft);
     GroupRecord record = draft.topics().record(group).counting(0, 1);

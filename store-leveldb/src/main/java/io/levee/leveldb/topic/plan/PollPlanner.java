@@ -1,5 +1,6 @@
 package io.levee.leveldb.topic.plan;
 
+import io.levee.leveldb.key.CrashMarks;
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.TopicConsumerChange.GroupChanged;
@@ -20,6 +21,10 @@ import java.util.OptionalLong;
 /**
  * Dispatches messages to a consumer group: first those due for redelivery, then the next ones of
  * the topic. The cost depends on the number dispatched, not on the number in flight.
+ *
+ * <p>A delivery that an opening of the store has interrupted counts towards the group's limit only
+ * if it ran alone; see {@link CrashMarks}. A consumer isolates a suspect itself. For other
+ * callers, the group dispatches nothing else while a worker has the suspect.
  */
 public final class PollPlanner {
 
@@ -40,6 +45,7 @@ public final class PollPlanner {
   private long lapsed;
   private long redelivered;
   private long givenUp;
+  private long suspect; // the only position that may be dispatched, or 0 for any
 
   private PollPlanner(Intent.Poll intent, Draft draft) {
     this.intent = intent;
@@ -61,11 +67,12 @@ public final class PollPlanner {
   private void run() {
     draft.keepPromise(); // a poll has its own limits, and each dead letter is checked
     group.below(first).forEach(this::lapse);
+    suspect = isolates() && group.alone() >= first && !isHeld(group.alone()) ? group.alone() : 0;
     for (long position : group.dueAt(draft.nowMillis(), MonotonicClock.INSTANCE.millis())) {
       if (handedOut == intent.limit() || !room.isLeft()) {
         break;
       }
-      if (position >= first && !isHeld(position)) {
+      if (position >= first && !isHeld(position) && (suspect == 0 || suspect == position)) {
         again(position);
       }
     }
@@ -75,6 +82,11 @@ public final class PollPlanner {
     }
     intent.handedOut().lapsed(lapsed);
     draft.outcome(handedOut > 0 ? Status.APPLIED : Status.ABSENT, null);
+  }
+
+  /** Without a dead-letter topic, a crash that counts has no effect. */
+  private boolean isolates() {
+    return !intent.tracked() && options.deadLetterTopic().isPresent();
   }
 
   /** A message that a prepared branch will settle is not redelivered until the branch ends. */
@@ -98,8 +110,15 @@ public final class PollPlanner {
    * delivered.
    */
   private void again(long position) {
-    int deliveries = group.find(position).orElseThrow().deliveries();
-    boolean usedUp = options.maxDeliveries() > 0 && deliveries >= options.maxDeliveries();
+    InFlightRecord last = group.find(position).orElseThrow();
+    boolean excuse = last.isInterrupted() && !CrashMarks.crashedAlone(last.unfinished());
+    int excused = last.excused() + (excuse ? 1 : 0);
+    int deliveries = last.deliveries();
+    int limit = options.maxDeliveries();
+    boolean usedUp = limit > 0 && deliveries - excused >= limit;
+    int mark = last.isInterrupted() ? Math.max(1, CrashMarks.countedMark(last.unfinished())) : 0;
+    boolean alone = isolates() && CrashMarks.isSuspect(mark);
+    suspect = 0;
     if (!packs.has(position)) {
       land(position);
     } else if (usedUp && givenUp > 0 && draft.plannedBytes() >= MAX_LETTERS_BYTES) {
@@ -108,9 +127,12 @@ public final class PollPlanner {
       land(position);
       givenUp++;
       intent.handedOut().givenUp(position, deliveries);
+    } else if (alone && handedOut > 0) {
+      suspect = position; // the next poll dispatches it
     } else {
+      suspect = alone ? position : 0;
       room.take(position);
-      handOut(position, deliveries + 1);
+      handOut(position, deliveries + 1, intent.tracked() ? mark : CrashMarks.runningMark(mark, alone), excused);
       redelivered++;
     }
   }
@@ -160,7 +182,7 @@ public final class PollPlanner {
 
   /** Returns how many new messages may be dispatched. */
   private int wanted() {
-    return Math.min(intent.limit() - handedOut, options.maxInFlight() - inFlight);
+    return suspect != 0 ? 0 : Math.min(intent.limit() - handedOut, options.maxInFlight() - inFlight);
   }
 
   private void handOutCompacted(long position, int bytes) {
@@ -170,16 +192,16 @@ public final class PollPlanner {
 
   private void handOutFirst(long position) {
     inFlight++;
-    handOut(position, 1);
+    handOut(position, 1, 0, 0);
   }
 
-  private void handOut(long position, int deliveries) {
+  private void handOut(long position, int deliveries, int mark, int excused) {
     long dueAtMillis = draft.inMillis(options.ackDeadlineMillis());
     OptionalLong leaseEnd =
         intent.monotonic()
             ? OptionalLong.of(MonotonicClock.INSTANCE.inMillis(options.ackDeadlineMillis()))
             : OptionalLong.empty();
-    put(position, Optional.of(new InFlightRecord(dueAtMillis, deliveries)), leaseEnd);
+    put(position, Optional.of(new InFlightRecord(dueAtMillis, deliveries, true, mark, excused)), leaseEnd);
     intent.handedOut().handedOut(group.record().id(), position, deliveries, dueAtMillis);
     handedOut++;
   }

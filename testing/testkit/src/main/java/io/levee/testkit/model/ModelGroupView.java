@@ -5,6 +5,7 @@ import static io.levee.store.StoreException.Code.NOT_A_GROUP;
 import static io.levee.store.StoreException.Code.POSITION_OUT_OF_RANGE;
 import static io.levee.testkit.model.ModelCommit.refuseUnless;
 
+import io.levee.testkit.model.ModelGroup.State;
 import io.levee.store.Bytes;
 import io.levee.store.StoreException;
 import io.levee.store.topic.ConsumerGroup;
@@ -79,20 +80,30 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
     gone.forEach(group.inFlight::remove);
     long lapsed = gone.size();
     PollResult out = new PollResult(limit);
+    Flight alone = group.inFlight.get(group.alone);
+    if (alone != null
+        && alone.alone()
+        && alone.state() == State.LEASED
+        && group.options.deadLetterTopic().isPresent()
+        && !next.isHeld(List.of("flight", topic, name, group.alone))) {
+      out.only = group.alone;
+    }
     for (long position : List.copyOf(group.inFlight.keySet())) {
       Flight flight = group.inFlight.get(position);
       boolean free = !next.isHeld(List.of("flight", topic, name, position));
-      if (free && flight.dueAtMillis() <= model.nowMillis() && out.hasRoom()) {
+      boolean allowed = out.only == 0 || out.only == position;
+      if (free && allowed && flight.dueAtMillis() <= model.nowMillis() && out.hasRoom()) {
         again(next, group, log, position, out);
       }
     }
     lapsed += log.lapsedBehind(group.position, model.nowMillis());
     group.position = Math.max(group.position, first - 1);
     while (out.hasRoom()
+        && out.only == 0
         && group.inFlight.size() < group.options.maxInFlight()
         && group.position < log.last) {
       group.position = log.nextBehind(group.position);
-      log.messageAt(group.position).ifPresent(message -> handOut(group, message, 1, out));
+      log.messageAt(group.position).ifPresent(message -> handOut(group, message, new Flight(0, 1, 1, 0, false, State.LEASED), out));
     }
     out.deliveries.sort(Comparator.comparingLong(Delivery::position));
     return new Deliveries(out.deliveries, lapsed);
@@ -103,6 +114,7 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
     private final List<Delivery> deliveries = new ArrayList<>();
     private final int limit;
     private long bytes;
+    private long only; // the suspect that excludes all other messages, or 0
 
     PollResult(int limit) {
       this.limit = limit;
@@ -120,23 +132,36 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
 
   private void again(
       ModelState next, ModelGroup group, ModelTopic log, long position, PollResult out) {
-    int deliveries = group.inFlight.get(position).deliveries();
+    Flight last = group.inFlight.get(position);
+    boolean crashed = last.state() == State.INTERRUPTED;
+    int counted = last.counted() - (crashed && !last.alone() ? 1 : 0);
+    int crashes = crashed ? last.crashes() + 1 : 0;
+    boolean alone = crashes >= 2 && group.options.deadLetterTopic().isPresent();
+    out.only = 0;
     Optional<StoredTopicMessage> message = log.messageAt(position);
     if (message.isEmpty()) {
       group.inFlight.remove(position); // a newer one of its key has replaced it
     } else if (group.options.deadLetterTopic().isEmpty()
-        || deliveries < group.options.maxDeliveries()
+        || counted < group.options.maxDeliveries()
         || !isGivenUp(next, group, log, position)) {
-      handOut(group, message.get(), deliveries + 1, out);
-      group.redelivered++;
+      out.only = alone ? position : 0;
+      if (!alone || out.deliveries.isEmpty()) {
+        handOut(group, message.get(), new Flight(0, last.deliveries() + 1, counted + 1, crashes, alone, State.LEASED), out);
+        group.redelivered++;
+      }
     }
   }
 
   private void handOut(
-      ModelGroup group, StoredTopicMessage message, int deliveries, PollResult out) {
+      ModelGroup group, StoredTopicMessage message, Flight flight, PollResult out) {
     long dueAtMillis = inMillis(group.options.ackDeadlineMillis());
-    group.inFlight.put(message.position(), new Flight(dueAtMillis, deliveries));
-    out.add(new Delivery(topic, name, group.id, deliveries, dueAtMillis, message));
+    lease(group, message.position(), flight, dueAtMillis);
+    out.add(new Delivery(topic, name, group.id, flight.deliveries(), dueAtMillis, message));
+  }
+
+  private static void lease(ModelGroup group, long position, Flight flight, long dueAtMillis) {
+    group.inFlight.put(position, flight.in(State.LEASED, dueAtMillis));
+    group.alone = flight.alone() ? position : group.alone;
   }
 
   private long inMillis(long millis) {
@@ -218,9 +243,9 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
     ModelGroup group = group(next);
     boolean held = holds(next, position, deliveries);
     if (held) {
-      int times = group.inFlight.get(position).deliveries();
-      long delay = delayMillis < 0 ? group.options.backoffMillis(times) : delayMillis;
-      group.inFlight.put(position, new Flight(delay == 0 ? 0 : inMillis(delay), times));
+      Flight flight = group.inFlight.get(position);
+      long delay = delayMillis < 0 ? group.options.backoffMillis(flight.deliveries()) : delayMillis;
+      group.inFlight.put(position, flight.in(State.WAITING, delay == 0 ? 0 : inMillis(delay)));
     }
     return held;
   }
@@ -270,7 +295,14 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
 
   @Override
   public boolean extend(Delivery delivery, long millis) {
-    return retry(delivery, millis);
+    return model.change(next -> {
+      boolean held = holds(next, delivery);
+      if (held) {
+        Flight flight = group(next).inFlight.get(delivery.position());
+        lease(group(next), delivery.position(), flight, inMillis(millis));
+      }
+      return held;
+    });
   }
 
   @Override

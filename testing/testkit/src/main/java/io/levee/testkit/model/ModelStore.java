@@ -112,6 +112,7 @@ public final class ModelStore implements MessageStore {
   public ModelStore reopened(InstantSource newClock) {
     ModelState copy = state.copy();
     copy.contents.clear();
+    copy.topics.values().forEach(topic -> topic.groups.values().forEach(ModelGroup::reopen));
     copy.makeDurable();
     return new ModelStore(limits, newClock, copy);
   }

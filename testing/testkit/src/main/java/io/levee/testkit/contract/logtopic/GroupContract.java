@@ -100,10 +100,63 @@ public abstract class GroupContract extends LogContractCase {
     assertThat(poll(mailer)).isEmpty();
     advance(1);
     assertThat(poll(mailer)).containsExactly("1*2");
-    reopenWithEvents();
+  }
+
+  @Test
+  void aRestartEndsDeadlinesAndKeepsDelays() {
+    append(events, "d", "e");
+    ConsumerGroup mailer = events.createGroup(MAILER, ONE.holding(5).backingOff(List.of(20_000L)));
+    List<Delivery> held = mailer.poll(10).messages();
+    mailer.extend(held.get(1), 90_000);
+    mailer.retry(held.get(2), 10_000);
+    mailer.retry(held.get(3));
+    mailer.reject(held.get(4));
+
+    assertThat(poll(reopenedGroup())).containsExactly("1*2", "2*2");
+    advance(9_999);
     assertThat(poll(events.group(MAILER))).isEmpty();
-    advance(30_000);
-    assertThat(poll(events.group(MAILER))).containsExactly("1*3");
+    advance(1);
+    assertThat(poll(events.group(MAILER))).containsExactly("3*2");
+    advance(10_000);
+    assertThat(poll(events.group(MAILER))).containsExactly("4*2", "5*2");
+  }
+
+  @Test
+  void aDeliveryCanBeSettledAfterARestartUntilItIsRepeated() {
+    List<Delivery> held = events.createGroup(MAILER, ONE.holding(3)).poll(10).messages();
+
+    ConsumerGroup mailer = reopenedGroup();
+
+    assertThat(mailer.acknowledge(held.get(0))).isTrue();
+    assertThat(mailer.acknowledge(List.of(2L))).isOne();
+    assertThat(poll(mailer)).containsExactly("3*2");
+    assertThat(mailer.acknowledge(held.get(2))).isFalse();
+  }
+
+  @Test
+  void onlyThePolledMessageThatKillsTheProcessIsDeadLettered() {
+    Topic dead = store.topics().create("dead", TopicOptions.KEEP_ALL);
+    events.createGroup(MAILER, ONE.holding(3).givingUpAfter(2).deadLetteringTo(dead.name()));
+    assertThat(poll(events.group(MAILER))).containsExactly("1*1", "2*1", "3*1");
+    assertThat(poll(reopenedGroup())).containsExactly("1*2", "2*2", "3*2");
+
+    assertThat(poll(reopenedGroup())).containsExactly("1*3");
+    assertThat(poll(events.group(MAILER))).as("while 1 runs alone").isEmpty();
+    events.group(MAILER).acknowledge(List.of(1L));
+    assertThat(poll(events.group(MAILER))).containsExactly("2*3");
+    assertThat(poll(reopenedGroup())).containsExactly("2*4");
+    assertThat(poll(reopenedGroup())).containsExactly("3*3");
+
+    events.group(MAILER).retry(List.of(3L), 0);
+    assertThat(poll(events.group(MAILER))).as("its second attempt").containsExactly("3*4");
+    assertThat(store.topics().get("dead").read(Seek.after(0), 10).messages())
+        .extracting(letter -> letter.message().value().toUtf8())
+        .containsExactly("b");
+  }
+
+  private ConsumerGroup reopenedGroup() {
+    reopenWithEvents();
+    return events.group(MAILER);
   }
 
   @Test
