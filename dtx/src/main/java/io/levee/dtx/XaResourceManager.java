@@ -53,6 +53,7 @@ public final class XaResourceManager {
 
   private final MessageStore store;
   private final InstantSource clock;
+  private final Supplier<Optional<String>> owners;
   private final Map<BranchId, ActiveBranch> active = new HashMap<>();
   private final BranchLocks turns = new BranchLocks();
 
@@ -61,6 +62,13 @@ public final class XaResourceManager {
    * clock}. The system clock is replaced by a monotonic one.
    */
   public XaResourceManager(MessageStore store, InstantSource clock) {
+    this(store, clock, Optional::empty);
+  }
+
+  /** Not API. Asks {@code owners} for each branch's {@link DtxStore#owner} as it prepares. */
+  @Internal
+  public XaResourceManager(MessageStore store, InstantSource clock, Supplier<Optional<String>> owners) {
+    this.owners = owners;
     this.store = Objects.requireNonNull(store, "store");
     this.clock = MonotonicClock.replacingSystem(Objects.requireNonNull(clock, "clock"));
   }
@@ -208,9 +216,11 @@ public final class XaResourceManager {
     ActiveBranch branch = takeEnded(id, "prepared");
     boolean failedBefore = hasFailed();
     try {
-      return dtx().prepare(id, branch.work()) == Vote.PREPARED
-          ? XAResource.XA_OK
-          : XAResource.XA_RDONLY;
+      Vote vote =
+          owners.get()
+              .map(owner -> dtx().prepare(id, branch.work(), owner))
+              .orElseGet(() -> dtx().prepare(id, branch.work()));
+      return vote == Vote.PREPARED ? XAResource.XA_OK : XAResource.XA_RDONLY;
     } catch (StoreException e) {
       if (e.category() == Category.FATAL && !failedBefore) {
         // Unknown, and presumed rolled back: recovery finds it if it was written.

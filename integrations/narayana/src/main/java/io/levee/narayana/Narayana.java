@@ -1,5 +1,7 @@
 package io.levee.narayana;
 
+import java.io.UncheckedIOException;
+import java.time.InstantSource;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import io.levee.dtx.XaResourceManager;
 import io.levee.dtx.narayana.NamedResource;
@@ -208,17 +210,16 @@ public final class Narayana implements AutoCloseable {
      * second or more. A database that is unreachable or cannot prepare does not fail the start. It
      * is logged, shows in {@link Narayana#recoveryStatus}, and is recovered when it returns.
      *
-     * @throws IOException if the log directory cannot be created
+     * @throws IOException if the log directory cannot be created or read
      * @throws IllegalStateException if a running instance has this log or node identifier, if the
-     *     application has a Narayana of its own, or if the log is missing while a store has
-     *     branches of this node in doubt
+     *     application has a Narayana of its own, or if a store has branches of this node in doubt and the log is missing or older than they are
      */
     public Narayana start() throws IOException {
-      stores.forEach((store, name) -> {
-        if (works(store)) {
-          MissingLogCheck.require(log, node, name, store);
+      for (var each : stores.entrySet()) {
+        if (works(each.getKey())) {
+          LogCheck.require(log, node, each.getValue(), each.getKey());
         }
-      });
+      }
       createLog();
       Narayana narayana = new Narayana(this, log.toRealPath());
       try {
@@ -252,6 +253,8 @@ public final class Narayana implements AutoCloseable {
   private final IdentityHashMap<XADataSource, DataSource> dataSources = new IdentityHashMap<>();
   private final List<QueueConsumer> consumers = new CopyOnWriteArrayList<>();
   private final RunningWork running = new RunningWork();
+  private final Path log;
+  private final LogCounter counter;
   private final NarayanaRuntime runtime;
   private final NodeManager manager;
   private final Demarcation demarcation;
@@ -261,6 +264,8 @@ public final class Narayana implements AutoCloseable {
   private volatile boolean stopped; // closed, and the running transactions have completed
 
   private Narayana(Builder builder, Path log) {
+    this.log = log;
+    counter = new LogCounter(log);
     builder.databases.forEach((source, name) -> {
       Builder.Limit limit = builder.limits.get(source);
       pools.put(source, new DatabasePool(name, source, limit.maxConnections(), limit.maxWait()));
@@ -286,7 +291,7 @@ public final class Narayana implements AutoCloseable {
   }
 
   private void add(String name, MessageStore store) {
-    XaResourceManager branches = new XaResourceManager(store);
+    XaResourceManager branches = new XaResourceManager(store, InstantSource.system(), counter::next);
     NarayanaRecovery recovery = new NarayanaRecovery(name, branches);
     runtime.decisions().stores().register(name, store);
     runtime.recoverWith(recovery);
@@ -313,7 +318,8 @@ public final class Narayana implements AutoCloseable {
    *
    * @throws IllegalArgumentException if the name is blank or belongs to a database or to a store
    *     that still works, or if this store is already registered
-   * @throws IllegalStateException if this instance is closed
+   * @throws IllegalStateException if this instance is closed, or if the log is older than the
+   *     branches of this node that the store has in doubt
    * @throws StoreException if {@code store} is closed or has failed
    */
   public synchronized void registerStore(String name, MessageStore store) {
@@ -331,6 +337,11 @@ public final class Narayana implements AutoCloseable {
           ("Cannot register '%s': register each resource once, under a name of its own."
                   + " Close a store before you replace it.")
               .formatted(name));
+    }
+    try {
+      LogCheck.require(log, runtime.node(), name, store);
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot read the transaction log in " + log, e);
     }
     replaced.forEach(known -> runtime.stopRecoveringWith(known.recovery()));
     stores.removeAll(replaced);
