@@ -67,7 +67,8 @@ public final class XaResourceManager {
 
   /** Not API. Asks {@code owners} for each branch's {@link DtxStore#owner} as it prepares. */
   @Internal
-  public XaResourceManager(MessageStore store, InstantSource clock, Supplier<Optional<String>> owners) {
+  public XaResourceManager(
+      MessageStore store, InstantSource clock, Supplier<Optional<String>> owners) {
     this.owners = owners;
     this.store = Objects.requireNonNull(store, "store");
     this.clock = MonotonicClock.replacingSystem(Objects.requireNonNull(clock, "clock"));
@@ -217,7 +218,8 @@ public final class XaResourceManager {
     boolean failedBefore = hasFailed();
     try {
       Vote vote =
-          owners.get()
+          owners
+              .get()
               .map(owner -> dtx().prepare(id, branch.work(), owner))
               .orElseGet(() -> dtx().prepare(id, branch.work()));
       return vote == Vote.PREPARED ? XAResource.XA_OK : XAResource.XA_RDONLY;

@@ -1,9 +1,9 @@
 package io.levee.shell;
 
-import io.levee.store.topic.Delivery;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.levee.store.topic.ConsumerGroup;
 import io.levee.store.topic.Deliveries;
+import io.levee.store.topic.Delivery;
 import io.levee.store.topic.GroupOptions;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.Topic;

@@ -1,7 +1,5 @@
 package io.levee.leveldb;
 
-import io.levee.leveldb.lease.CrashIsolation;
-import io.levee.store.worker.MonotonicClock;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.archive.write.Archiver;
@@ -26,6 +24,7 @@ import io.levee.leveldb.housekeeping.LiveData;
 import io.levee.leveldb.housekeeping.SweepChore;
 import io.levee.leveldb.housekeeping.WatermarkChore;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.lease.CrashIsolation;
 import io.levee.leveldb.lease.WorkQueues;
 import io.levee.leveldb.measure.Measures;
 import io.levee.leveldb.measure.StoreLog;
@@ -55,6 +54,7 @@ import io.levee.store.DtxStore;
 import io.levee.store.StoreException;
 import io.levee.store.Subscriptions;
 import io.levee.store.worker.LeaseTiming;
+import io.levee.store.worker.MonotonicClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -161,8 +161,10 @@ final class StoreComponents {
     TopicPages pages = new TopicPages(engine, visible.topics(), options.clock(), damaged);
     LeaseTiming timing = LeaseTiming.of(options.clock());
     CrashIsolation isolation = new CrashIsolation(MonotonicClock.replacingSystem(options.clock()));
-    topics = new StoredTopics(gateway, visible.topics(), pages, image::takeContentId, timing, isolation);
-    workQueues = new WorkQueues(gateway, visible, messages, options.clock(), timing, isolation, readOnly);
+    topics =
+        new StoredTopics(gateway, visible.topics(), pages, image::takeContentId, timing, isolation);
+    workQueues =
+        new WorkQueues(gateway, visible, messages, options.clock(), timing, isolation, readOnly);
     housekeeper =
         new Housekeeper(
             options.housekeepingIntervalMillis(),

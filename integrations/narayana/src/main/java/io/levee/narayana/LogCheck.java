@@ -1,17 +1,17 @@
 package io.levee.narayana;
 
-import io.levee.store.BranchId;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import com.arjuna.ats.arjuna.common.Uid;
 import com.arjuna.ats.jta.xa.XATxConverter;
+import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.Bytes;
 import io.levee.store.MessageStore;
 import io.levee.store.Page;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Refuses a missing or outdated transaction log for a node that has branches in doubt. Recovery

@@ -71,7 +71,8 @@ final class LogCounter {
   /** Returns a test for the owners that are values of a counter, and that this log lacks. */
   static Predicate<String> missingFrom(Path log) throws IOException {
     Path file = log.resolve(FILE);
-    ByteBuffer runs = ByteBuffer.wrap(Files.notExists(file) ? new byte[0] : Files.readAllBytes(file));
+    ByteBuffer runs =
+        ByteBuffer.wrap(Files.notExists(file) ? new byte[0] : Files.readAllBytes(file));
     Map<Long, Long> counts = new HashMap<>();
     while (runs.remaining() >= RECORD_BYTES) {
       counts.put(runs.getLong(), runs.getLong());
@@ -79,7 +80,8 @@ final class LogCounter {
     return owner -> {
       Matcher value = VALUE.matcher(owner);
       return value.matches()
-          && counts.getOrDefault(Long.parseUnsignedLong(value.group(1), 16), 0L) < Long.parseLong(value.group(2));
+          && counts.getOrDefault(Long.parseUnsignedLong(value.group(1), 16), 0L)
+              < Long.parseLong(value.group(2));
     };
   }
 }

@@ -1,7 +1,5 @@
 package io.levee.narayana;
 
-import java.io.UncheckedIOException;
-import java.time.InstantSource;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import io.levee.dtx.XaResourceManager;
 import io.levee.dtx.narayana.NamedResource;
@@ -21,6 +19,7 @@ import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +27,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -212,7 +212,8 @@ public final class Narayana implements AutoCloseable {
      *
      * @throws IOException if the log directory cannot be created or read
      * @throws IllegalStateException if a running instance has this log or node identifier, if the
-     *     application has a Narayana of its own, or if a store has branches of this node in doubt and the log is missing or older than they are
+     *     application has a Narayana of its own, or if a store has branches of this node in doubt
+     *     and the log is missing or older than they are
      */
     public Narayana start() throws IOException {
       for (var each : stores.entrySet()) {
@@ -291,7 +292,8 @@ public final class Narayana implements AutoCloseable {
   }
 
   private void add(String name, MessageStore store) {
-    XaResourceManager branches = new XaResourceManager(store, InstantSource.system(), counter::next);
+    XaResourceManager branches =
+        new XaResourceManager(store, InstantSource.system(), counter::next);
     NarayanaRecovery recovery = new NarayanaRecovery(name, branches);
     runtime.decisions().stores().register(name, store);
     runtime.recoverWith(recovery);

@@ -17,8 +17,8 @@ import java.util.List;
  * the effect.
  *
  * <p>A restart or a change of leader ends all deadlines, so the messages that workers had are
- * available again at once. They can still be settled until they are redelivered. A message that waits
- * for a retry keeps its time.
+ * available again at once. They can still be settled until they are redelivered. A message that
+ * waits for a retry keeps its time.
  *
  * <p>An interrupted delivery does not count towards the {@linkplain GroupOptions#maxDeliveries
  * limit}, because another message may have killed the process. After two in a row, a group with a

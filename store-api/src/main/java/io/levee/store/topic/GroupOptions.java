@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param maxInFlight the maximum number of messages in flight, 1 to 10,000. With 1, the next
  *     message waits until the previous one is settled, which preserves the topic's order
  * @param maxDeliveries the delivery limit, or 0 for none. The group gives up on a message that is
- *     due again after this many deliveries. One that a restart has interrupted counts only if the message ran alone; see {@link ConsumerGroup}
+ *     due again after this many deliveries. One that a restart has interrupted counts only if the
+ *     message ran alone; see {@link ConsumerGroup}
  * @param deadLetterTopic the log topic that receives the messages that the group gives up on;
  *     requires a delivery limit. Without one, the group keeps redelivering them
  * @param backoffMillis the delay before redelivery when a worker retries a message without giving a

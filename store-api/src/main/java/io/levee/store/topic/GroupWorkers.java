@@ -1,7 +1,5 @@
 package io.levee.store.topic;
 
-import io.levee.store.worker.TrackedDelivery;
-import io.levee.store.worker.TrackedGroup;
 import io.levee.store.ConsumerOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
@@ -11,6 +9,8 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.LeaseSource;
+import io.levee.store.worker.TrackedDelivery;
+import io.levee.store.worker.TrackedGroup;
 import io.levee.store.worker.WorkerPool;
 import java.util.List;
 import java.util.Objects;
@@ -142,7 +142,9 @@ final class GroupWorkers extends WorkerPool<Delivery> {
   }
 
   private int attempt(Delivery delivery) {
-    return group instanceof TrackedGroup tracked ? tracked.attempt(delivery) : delivery.deliveries();
+    return group instanceof TrackedGroup tracked
+        ? tracked.attempt(delivery)
+        : delivery.deliveries();
   }
 
   @Override

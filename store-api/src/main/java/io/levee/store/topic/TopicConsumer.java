@@ -13,8 +13,8 @@ import java.time.Duration;
  * <p>The consumer extends a message's deadline while its handler runs, and interrupts the handler
  * after {@link ConsumerOptions#maxRunMillis}. A message never occupies two of its workers.
  *
- * <p>A message whose handler was running at two crashes in a row runs alone, while the store's other
- * consumers wait. Only a crash during such a run counts towards the delivery limit.
+ * <p>A message whose handler was running at two crashes in a row runs alone, while the store's
+ * other consumers wait. Only a crash during such a run counts towards the delivery limit.
  *
  * <p>If the group has neither a backoff nor a delivery limit, a failing message gets ten deliveries
  * at once, and then the backoff of {@link io.levee.store.WorkQueueOptions#DEFAULT}.

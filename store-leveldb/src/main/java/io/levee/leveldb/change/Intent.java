@@ -1,13 +1,12 @@
 package io.levee.leveldb.change;
 
-import java.util.function.UnaryOperator;
-import io.levee.leveldb.key.InFlightRecord;
 import io.levee.leveldb.key.Beginning;
 import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.key.InFlightRecord;
 import io.levee.leveldb.key.PackedMessages;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
@@ -29,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * A requested operation, not yet validated. A planner turns it into {@link Change}s or rejects it.

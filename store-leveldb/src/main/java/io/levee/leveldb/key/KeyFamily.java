@@ -54,7 +54,10 @@ public enum KeyFamily {
   /** A consumer group of a log topic. */
   GROUP(0x34, "topic u32, name utf8", "id, options, position, counters"),
   /** A message that a consumer group has dispatched, and the fence before all of them. */
-  IN_FLIGHT(0x35, "topic u32, group u32, position u64", "due-at, deliveries, leased, unfinished, excused"),
+  IN_FLIGHT(
+      0x35,
+      "topic u32, group u32, position u64",
+      "due-at, deliveries, leased, unfinished, excused"),
   /** The last sequence of a producer. */
   PRODUCER(0x36, "producer hash 16 bytes", "last sequence, commit number"),
   /** A deduplication key of a log topic, with the position of the original message. */

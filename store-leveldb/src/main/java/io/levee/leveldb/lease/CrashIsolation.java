@@ -8,10 +8,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tells a job that kills the process from its neighbours. A consumer {@linkplain CrashMarks marks} a job in the store
- * before it runs, and settling the job removes the mark, so the marks left at a restart show what
- * was running. A suspect runs while no other job of the store does, and only a crash during such a
- * run counts as a failed attempt. Thread-safe.
+ * Tells a job that kills the process from its neighbours. A consumer {@linkplain CrashMarks marks}
+ * a job in the store before it runs, and settling the job removes the mark, so the marks left at a
+ * restart show what was running. A suspect runs while no other job of the store does, and only a
+ * crash during such a run counts as a failed attempt. Thread-safe.
  *
  * <p>Jobs may wait for each other, so the isolation ends after a time limit. The suspect's mark
  * then rises to the next even number, which has a longer limit. A job that kills slowly is

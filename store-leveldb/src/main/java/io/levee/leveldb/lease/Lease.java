@@ -7,16 +7,11 @@ import io.levee.leveldb.read.MessageReader.Queued;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.QueueDelivery;
-import io.levee.store.StoreException;
-import io.levee.store.StoreException.Code;
 import io.levee.store.StoredMessage;
 import io.levee.store.WorkQueueOptions;
-import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.LeaseTiming;
-import io.levee.store.worker.TrackedDelivery;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.function.BooleanSupplier;
 
 /**
  * One delivery of a message. It is valid until its {@link LeaseTable} revokes it, which a takeover

@@ -1,8 +1,8 @@
 package io.levee.leveldb.lease;
 
-import io.levee.leveldb.key.CrashMarks;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.StoreGateway;
+import io.levee.leveldb.key.CrashMarks;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;

@@ -19,7 +19,6 @@ import io.levee.store.StoreException.Code;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.worker.LeaseTiming;
-import io.levee.store.worker.MonotonicClock;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;

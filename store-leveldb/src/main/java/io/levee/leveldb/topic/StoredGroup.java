@@ -1,16 +1,11 @@
 package io.levee.leveldb.topic;
 
-import io.levee.leveldb.key.InFlightRecord;
-import io.levee.leveldb.lease.TrackedRun;
-import io.levee.store.worker.TrackedDelivery;
-import io.levee.store.worker.TrackedGroup;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.Settling;
 import io.levee.leveldb.commit.StoreGateway;
+import io.levee.leveldb.key.InFlightRecord;
+import io.levee.leveldb.lease.TrackedRun;
 import io.levee.leveldb.visible.VisibleTopics.View;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
@@ -25,11 +20,16 @@ import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.LeaseSource;
 import io.levee.store.worker.LeaseTiming;
 import io.levee.store.worker.MonotonicClock;
+import io.levee.store.worker.TrackedDelivery;
+import io.levee.store.worker.TrackedGroup;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * A consumer group: dispatches a topic's messages to workers, and commits their acknowledgements,
@@ -82,7 +82,7 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource, TrackedGro
   public TrackedDelivery track(Delivery delivery) {
     int received = stored(delivery).map(InFlightRecord::unfinished).orElse(0);
     return new TrackedRun(topics.isolation, received) {
-      /** The consumer then releases the message, whose handler has not run. */
+      // The consumer then releases the message, whose handler has not run.
       @Override
       public boolean enter(BooleanSupplier wanted) {
         boolean entered = super.enter(wanted);
@@ -92,7 +92,7 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource, TrackedGro
         return entered;
       }
 
-      /** Until a crash, the stored lease serves as the mark. */
+      // Until a crash, the stored lease serves as the mark.
       @Override
       protected boolean needsMark() {
         return received > 0;
@@ -111,7 +111,8 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource, TrackedGro
   }
 
   private void amend(Delivery delivery, UnaryOperator<InFlightRecord> change) {
-    Intent amend = new Intent.AmendDelivery(settling(delivery, true, extension(), 0, _ -> {}), change);
+    Intent amend =
+        new Intent.AmendDelivery(settling(delivery, true, extension(), 0, _ -> {}), change);
     gateway.executeThroughInterrupts(List.of(amend), CommitDurability.BUFFERED);
   }
 
@@ -207,7 +208,14 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource, TrackedGro
               long first = topics.pages().firstHeld(view);
               long lapsed = topics.pages().lapsedBefore(view, first);
               return new Intent.Poll(
-                  view.id(), name, limit, first, lapsed, timing.isMonotonic(), ofConsumer, handedOut);
+                  view.id(),
+                  name,
+                  limit,
+                  first,
+                  lapsed,
+                  timing.isMonotonic(),
+                  ofConsumer,
+                  handedOut);
             });
     gateway.executeThroughInterrupts(List.of(poll), CommitDurability.BUFFERED);
     handedOut.logWarnings();

@@ -1,6 +1,5 @@
 package io.levee.leveldb.topic;
 
-import io.levee.leveldb.lease.CrashIsolation;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
@@ -10,6 +9,7 @@ import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.PackedMessages;
 import io.levee.leveldb.key.ScheduleRecord;
 import io.levee.leveldb.key.TopicRecord;
+import io.levee.leveldb.lease.CrashIsolation;
 import io.levee.leveldb.topic.TopicPages.MissingMessages;
 import io.levee.leveldb.visible.Changes;
 import io.levee.leveldb.visible.VisibleTopics;
@@ -62,7 +62,8 @@ public final class StoredTopics implements Topics {
       VisibleTopics visible,
       TopicPages pages,
       LongSupplier numbers,
-      LeaseTiming timing, CrashIsolation isolation) {
+      LeaseTiming timing,
+      CrashIsolation isolation) {
     this.gateway = gateway;
     this.visible = visible;
     this.pages = pages;

@@ -5,18 +5,9 @@ import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static io.levee.testkit.contract.StoreContractCase.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.store.Bytes;
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.levee.store.topic.ConsumerGroup;
-import io.levee.store.topic.DeliveryHandler;
-import io.levee.store.topic.GroupOptions;
-import io.levee.store.topic.Seek;
-import io.levee.store.topic.Topic;
-import io.levee.store.topic.TopicConsumer;
-import io.levee.store.topic.TopicMessage;
-import io.levee.store.topic.TopicOptions;
 import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
+import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.QueueConsumer;
@@ -24,13 +15,22 @@ import io.levee.store.QueueHandler;
 import io.levee.store.StoreException;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
+import io.levee.store.topic.ConsumerGroup;
+import io.levee.store.topic.DeliveryHandler;
+import io.levee.store.topic.GroupOptions;
+import io.levee.store.topic.Seek;
 import io.levee.store.topic.Settlement;
+import io.levee.store.topic.Topic;
+import io.levee.store.topic.TopicConsumer;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -182,7 +182,10 @@ class CrashIsolationTest {
       restart();
     }
 
-    TopicConsumer.start(store, group("g"), 1,
+    TopicConsumer.start(
+            store,
+            group("g"),
+            1,
             (delivery, _) -> delivery.deliveries() == 3 ? Settlement.RETRY : Settlement.ACKNOWLEDGE)
         .drain();
 
@@ -199,7 +202,9 @@ class CrashIsolationTest {
   /** With a single attempt, one crash that counts is too many. */
   private ConsumerGroup group(String name) {
     GroupOptions options = GroupOptions.withAckDeadlineMillis(600_000).holding(2);
-    return store.topics().get("events")
+    return store
+        .topics()
+        .get("events")
         .createGroupIfAbsent(name, options.givingUpAfter(1).deadLetteringTo("dead"));
   }
 
@@ -214,10 +219,15 @@ class CrashIsolationTest {
 
   private List<String> drain(String group) {
     List<String> handled = new CopyOnWriteArrayList<>();
-    TopicConsumer.start(store, group(group), 1, (delivery, _) -> {
-      handled.add(delivery.message().message().value().toUtf8());
-      return Settlement.ACKNOWLEDGE;
-    }).drain();
+    TopicConsumer.start(
+            store,
+            group(group),
+            1,
+            (delivery, _) -> {
+              handled.add(delivery.message().message().value().toUtf8());
+              return Settlement.ACKNOWLEDGE;
+            })
+        .drain();
     return handled;
   }
 

@@ -54,10 +54,13 @@ final class OutdatedLogTest {
         while (System.nanoTime() - copied < 1_000_000_000) { // the documented resolution
           send(narayana, second, _ -> {});
         }
-        send(narayana, store, call -> {
-          copy(log, copies.resolve("log at " + call));
-          store.checkpointTo(copies.resolve("store at " + call));
-        });
+        send(
+            narayana,
+            store,
+            call -> {
+              copy(log, copies.resolve("log at " + call));
+              store.checkpointTo(copies.resolve("store at " + call));
+            });
       }
     }
   }
@@ -80,7 +83,9 @@ final class OutdatedLogTest {
     try (MessageStore store = restore("store at commit");
         MessageStore second = open(work.resolve("second"));
         Narayana narayana =
-            Narayana.builder(restoreLog("log of the first run"), NODE).store("second", second).start()) {
+            Narayana.builder(restoreLog("log of the first run"), NODE)
+                .store("second", second)
+                .start()) {
       send(narayana, second, _ -> {});
 
       assertThatIllegalStateException()
@@ -161,20 +166,23 @@ final class OutdatedLogTest {
   /** The other resource prepares after the store, and commits before it. */
   private static void send(Narayana narayana, MessageStore store, Step step) throws Exception {
     XAResource other =
-        (XAResource) Proxy.newProxyInstance(
-            XAResource.class.getClassLoader(),
-            new Class<?>[] {XAResource.class},
-            (self, method, arguments) -> switch (method.getName()) {
-              case "prepare", "commit" -> {
-                step.at(method.getName());
-                yield XAResource.XA_OK;
-              }
-              case "equals", "isSameRM" -> System.identityHashCode(self) == System.identityHashCode(arguments[0]);
-              case "hashCode" -> System.identityHashCode(self);
-              case "toString" -> "other";
-              case "setTransactionTimeout" -> false;
-              default -> null;
-            });
+        (XAResource)
+            Proxy.newProxyInstance(
+                XAResource.class.getClassLoader(),
+                new Class<?>[] {XAResource.class},
+                (self, method, arguments) ->
+                    switch (method.getName()) {
+                      case "prepare", "commit" -> {
+                        step.at(method.getName());
+                        yield XAResource.XA_OK;
+                      }
+                      case "equals", "isSameRM" ->
+                          System.identityHashCode(self) == System.identityHashCode(arguments[0]);
+                      case "hashCode" -> System.identityHashCode(self);
+                      case "toString" -> "other";
+                      case "setTransactionTimeout" -> false;
+                      default -> null;
+                    });
     narayana.transact(() -> {
       narayana.transaction(store).enqueue(QUEUE, MESSAGE);
       narayana.transactionManager().getTransaction().enlistResource(other);

@@ -169,8 +169,13 @@ public final class GroupPlanner {
     long position = intent.delivery().positions().getFirst();
     GroupImage group = requireHandedOut(id, intent.delivery(), position, draft);
     draft.add(
-        new InFlightChanged(id, intent.delivery().group(), group.record().id(), position,
-            group.find(position).map(intent.change()), group.leaseEnd(position)));
+        new InFlightChanged(
+            id,
+            intent.delivery().group(),
+            group.record().id(),
+            position,
+            group.find(position).map(intent.change()),
+            group.leaseEnd(position)));
     draft.outcome(Status.APPLIED, null);
   }
 

@@ -1,10 +1,10 @@
 package io.levee.leveldb.topic.plan;
 
-import io.levee.leveldb.key.CrashMarks;
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.TopicConsumerChange.GroupChanged;
 import io.levee.leveldb.change.TopicConsumerChange.InFlightChanged;
+import io.levee.leveldb.key.CrashMarks;
 import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.InFlightRecord;
 import io.levee.leveldb.key.Keys;
@@ -23,8 +23,8 @@ import java.util.OptionalLong;
  * the topic. The cost depends on the number dispatched, not on the number in flight.
  *
  * <p>A delivery that an opening of the store has interrupted counts towards the group's limit only
- * if it ran alone; see {@link CrashMarks}. A consumer isolates a suspect itself. For other
- * callers, the group dispatches nothing else while a worker has the suspect.
+ * if it ran alone; see {@link CrashMarks}. A consumer isolates a suspect itself. For other callers,
+ * the group dispatches nothing else while a worker has the suspect.
  */
 public final class PollPlanner {
 
@@ -132,7 +132,11 @@ public final class PollPlanner {
     } else {
       suspect = alone ? position : 0;
       room.take(position);
-      handOut(position, deliveries + 1, intent.tracked() ? mark : CrashMarks.runningMark(mark, alone), excused);
+      handOut(
+          position,
+          deliveries + 1,
+          intent.tracked() ? mark : CrashMarks.runningMark(mark, alone),
+          excused);
       redelivered++;
     }
   }
@@ -182,7 +186,9 @@ public final class PollPlanner {
 
   /** Returns how many new messages may be dispatched. */
   private int wanted() {
-    return suspect != 0 ? 0 : Math.min(intent.limit() - handedOut, options.maxInFlight() - inFlight);
+    return suspect != 0
+        ? 0
+        : Math.min(intent.limit() - handedOut, options.maxInFlight() - inFlight);
   }
 
   private void handOutCompacted(long position, int bytes) {
@@ -201,7 +207,10 @@ public final class PollPlanner {
         intent.monotonic()
             ? OptionalLong.of(MonotonicClock.INSTANCE.inMillis(options.ackDeadlineMillis()))
             : OptionalLong.empty();
-    put(position, Optional.of(new InFlightRecord(dueAtMillis, deliveries, true, mark, excused)), leaseEnd);
+    put(
+        position,
+        Optional.of(new InFlightRecord(dueAtMillis, deliveries, true, mark, excused)),
+        leaseEnd);
     intent.handedOut().handedOut(group.record().id(), position, deliveries, dueAtMillis);
     handedOut++;
   }

@@ -21,7 +21,8 @@ final class ModelGroup {
    * @param crashes how many deliveries in a row before this one were interrupted
    * @param alone whether it was handed out as the only one, so that an interruption counts
    */
-  record Flight(long dueAtMillis, int deliveries, int counted, int crashes, boolean alone, State state) {
+  record Flight(
+      long dueAtMillis, int deliveries, int counted, int crashes, boolean alone, State state) {
 
     Flight in(State newState, long newDueAtMillis) {
       return newState == State.WAITING
@@ -54,7 +55,8 @@ final class ModelGroup {
   }
 
   void reopen() {
-    inFlight.replaceAll((_, flight) -> flight.state == State.WAITING ? flight : flight.in(State.INTERRUPTED, 0));
+    inFlight.replaceAll(
+        (_, flight) -> flight.state == State.WAITING ? flight : flight.in(State.INTERRUPTED, 0));
   }
 
   long committed() {

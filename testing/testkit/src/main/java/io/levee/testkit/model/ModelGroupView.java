@@ -5,7 +5,6 @@ import static io.levee.store.StoreException.Code.NOT_A_GROUP;
 import static io.levee.store.StoreException.Code.POSITION_OUT_OF_RANGE;
 import static io.levee.testkit.model.ModelCommit.refuseUnless;
 
-import io.levee.testkit.model.ModelGroup.State;
 import io.levee.store.Bytes;
 import io.levee.store.StoreException;
 import io.levee.store.topic.ConsumerGroup;
@@ -17,6 +16,7 @@ import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicMessage;
 import io.levee.testkit.model.ModelGroup.Flight;
+import io.levee.testkit.model.ModelGroup.State;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -103,7 +103,9 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
         && group.inFlight.size() < group.options.maxInFlight()
         && group.position < log.last) {
       group.position = log.nextBehind(group.position);
-      log.messageAt(group.position).ifPresent(message -> handOut(group, message, new Flight(0, 1, 1, 0, false, State.LEASED), out));
+      log.messageAt(group.position)
+          .ifPresent(
+              message -> handOut(group, message, new Flight(0, 1, 1, 0, false, State.LEASED), out));
     }
     out.deliveries.sort(Comparator.comparingLong(Delivery::position));
     return new Deliveries(out.deliveries, lapsed);
@@ -146,7 +148,11 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
         || !isGivenUp(next, group, log, position)) {
       out.only = alone ? position : 0;
       if (!alone || out.deliveries.isEmpty()) {
-        handOut(group, message.get(), new Flight(0, last.deliveries() + 1, counted + 1, crashes, alone, State.LEASED), out);
+        handOut(
+            group,
+            message.get(),
+            new Flight(0, last.deliveries() + 1, counted + 1, crashes, alone, State.LEASED),
+            out);
         group.redelivered++;
       }
     }
