@@ -3,6 +3,7 @@ package io.levee.narayana;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.levee.dtx.narayana.NamedResource;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.BranchId;
@@ -185,7 +186,7 @@ final class OutdatedLogTest {
                     });
     narayana.transact(() -> {
       narayana.transaction(store).enqueue(QUEUE, MESSAGE);
-      narayana.transactionManager().getTransaction().enlistResource(other);
+      narayana.transactionManager().getTransaction().enlistResource(new NamedResource("other", other));
     });
   }
 
