@@ -186,7 +186,10 @@ final class OutdatedLogTest {
                     });
     narayana.transact(() -> {
       narayana.transaction(store).enqueue(QUEUE, MESSAGE);
-      narayana.transactionManager().getTransaction().enlistResource(new NamedResource("other", other));
+      narayana
+          .transactionManager()
+          .getTransaction()
+          .enlistResource(new NamedResource("other", other));
     });
   }
 
