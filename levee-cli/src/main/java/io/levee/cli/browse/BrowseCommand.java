@@ -14,9 +14,11 @@ import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Search;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
+import io.levee.cli.option.DestinationPattern;
 import io.levee.cli.option.SizeConverter;
 import io.levee.cli.option.StoreConverter;
 import io.levee.store.MessageStore;
+import io.levee.store.ProgressListener;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,6 +44,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  levee browse data/levee orders",
       "  levee browse data/levee ActiveMQ.DLQ --selector \"region = 'eu'\" --json",
+      "  levee browse data/levee 'DLQ.>'",
       "  levee browse data/levee orders --contains C-1042 --since 2h",
       "  levee browse data/levee topic://events --subscription app:audit --after 20",
       "  levee browse data/levee reminders --delayed",
@@ -108,7 +112,8 @@ public final class BrowseCommand extends Subcommand {
   @Mixin private ArchiveSelection archive;
 
   private int limit;
-  private Optional<Bookmark> next = Optional.empty();
+  private Optional<String> next = Optional.empty();
+  private Sources.Matches matches;
 
   @Override
   public Integer call() throws IOException {
@@ -121,65 +126,113 @@ public final class BrowseCommand extends Subcommand {
       inspection.warnings().forEach(output::warn);
       boolean holds = inspection.isRunning() && limit <= BRIEF_LIMIT;
       held.holdIf(holds);
-      MessageSource source = resolve(store);
-      Bookmark start = start(source);
+      List<MessageSource> sources = resolve(store);
       if (bodyFile != null) {
-        saveBody(source, start);
+        saveBody(sources);
       }
-      Search search = list(source, start, inspection, holds);
-      search.warnings().forEach(output::warn);
-      search
-          .missing()
-          .forEach(id -> output.warn("No message " + id + " in " + source.name() + "."));
-      return search.missing().isEmpty() && search.undecided().isEmpty() ? Exit.DONE : Exit.BAD;
+      try (Listing listing =
+          new Listing(
+              output,
+              matches.wildcard() ? matches.name() : sources.getFirst().name(),
+              sources,
+              inspection,
+              holds)) {
+        List<Search> searches =
+            search(
+                sources,
+                listing,
+                (source, message) ->
+                    show(withRemoval(message, inspection), source, sources, listing));
+        listing.finish(next);
+        return report(searches, sources);
+      }
     }
   }
 
+  private int report(List<Search> searches, List<MessageSource> sources) {
+    String name = matches.wildcard() ? matches.name() : sources.getFirst().name();
+    List<String> problems = new ArrayList<>();
+    searches.forEach(search -> problems.addAll(search.warnings()));
+    Search.missingInAll(searches)
+        .forEach(id -> problems.add("No message " + id + " in " + name + "."));
+    problems.forEach(output::warn);
+    return problems.isEmpty() ? Exit.DONE : Exit.BAD;
+  }
+
   /** Finding or counting a destination's jobs reads all jobs. */
-  private MessageSource resolve(MessageStore store) throws IOException {
+  private List<MessageSource> resolve(MessageStore store) throws IOException {
+    List<MessageSource> sources = new ArrayList<>();
     try (ProgressBar bar = output.progressBar()) {
       bar.progress("Reading " + sourceName, 0, 0);
-      MessageSource whole = Sources.resolve(store, sourceName, subscription);
-      MessageSource source = filter.narrow(whole).orElse(whole);
-      source.count(); // remembered for the listing
-      return source;
+      matches = Sources.resolve(store, sourceName, subscription, filter.isDelayed());
+      for (MessageSource whole : matches.all()) {
+        sources.add(filter.narrow(whole).orElse(whole));
+        sources.getLast().count(); // remembered for the listing
+      }
     }
+    selection.validate(spec, matches);
+    matches.hint().ifPresent(output::warn);
+    return sources;
   }
 
   private Inspection open(StorePlace place) throws IOException {
     if (archive.appliesTo(
         place, selection.times(), spec, "--subscription", "--delayed", "--retries")) {
-      return archive.open(place, List.of(sourceName), selection.times(), output::progressBar);
+      return archive.open(
+          place,
+          DestinationPattern.exactNames(List.of(sourceName)),
+          selection.times(),
+          output::progressBar);
     }
     return limit <= BRIEF_LIMIT
         ? Inspection.openBriefly(place, output::progressBar)
         : Inspection.open(place, output::progressBar);
   }
 
-  private Bookmark start(MessageSource source) {
-    if (after == null) {
-      return Bookmark.START;
-    }
-    String example = source.hasGroups() ? "1/42" : "42";
-    return Bookmark.parse(after)
-        .filter(position ->
-            selection.partsOf(source).stream()
-                .anyMatch(part -> position.isGrouped() == part.hasGroups()))
-        .orElseThrow(() -> usage("--after needs a position such as " + example));
+  /** Returns whether to continue. */
+  private interface Visitor {
+    boolean visit(MessageSource source, FoundMessage message) throws IOException;
   }
 
-  private Search list(MessageSource source, Bookmark start, Inspection inspection, boolean held)
-      throws IOException {
-    try (Listing listing = new Listing(output, source, inspection, held)) {
+  /** Searches one source after the other, from the place that {@code --after} names. */
+  private List<Search> search(
+      List<MessageSource> sources, ProgressListener progress, Visitor visitor) throws IOException {
+    int at = after == null || !matches.wildcard() ? -1 : after.lastIndexOf('@');
+    String first = at < 0 ? "" : after.substring(0, at);
+    Bookmark start = after == null ? Bookmark.START : start(sources.getFirst(), at);
+    List<Search> searches = new ArrayList<>();
+    AtomicBoolean more = new AtomicBoolean(true);
+    for (MessageSource source : sources) {
+      int order = at < 0 ? 0 : source.name().compareTo(first);
       Search search = selection.search();
+      searches.add(search);
+      if (order < 0 || !more.get()) {
+        search.stop();
+        continue;
+      }
       search.forEach(
           selection.partsOf(source),
-          start,
-          listing,
-          message -> show(withRemoval(message, inspection), source, listing));
-      listing.finish(next);
-      return search;
+          order == 0 ? start : Bookmark.START,
+          progress,
+          message -> {
+            more.set(visitor.visit(source, message));
+            return more.get();
+          });
     }
+    return searches;
+  }
+
+  /** With a wildcard, the position follows its source's name and the {@code @} {@code at}. */
+  private Bookmark start(MessageSource source, int at) {
+    String example =
+        (matches.wildcard() ? source.name() + "@" : "") + (source.hasGroups() ? "1/42" : "42");
+    return Bookmark.parse(after.substring(at + 1))
+        .filter(position ->
+            matches.wildcard()
+                ? at > 0
+                : selection.partsOf(source).stream()
+                    .anyMatch(part -> position.isGrouped() == part.hasGroups()))
+        .orElseThrow(() -> usage("--after needs a position such as " + example));
   }
 
   /** The times tell a purge from the acknowledgements around it. */
@@ -192,8 +245,12 @@ public final class BrowseCommand extends Subcommand {
     return message;
   }
 
-  private boolean show(FoundMessage message, MessageSource source, Listing listing)
+  private boolean show(
+      FoundMessage message, MessageSource source, List<MessageSource> all, Listing listing)
       throws IOException {
+    if (matches.wildcard()) {
+      message.fields().put("source", source.name());
+    }
     listing.add(MessageView.of(message, (int) Math.min(maxBodyBytes, MAX_SHOWN_BYTES), hex));
     if (output.out().checkError()) {
       return false; // the reader of a pipe has gone
@@ -201,14 +258,15 @@ public final class BrowseCommand extends Subcommand {
     if (listing.count() < limit) {
       return true;
     }
-    next =
-        Optional.of(message.position())
-            .filter(last ->
-                selection.partsOf(source).stream().anyMatch(part -> !part.after(last).isEmpty()));
+    Bookmark last = message.position();
+    if (selection.partsOf(source).stream().anyMatch(part -> !part.after(last).isEmpty())
+        || all.stream().skip(all.indexOf(source) + 1L).anyMatch(later -> later.count() > 0)) {
+      next = Optional.of((matches.wildcard() ? source.name() + "@" : "") + last);
+    }
     return false;
   }
 
-  private void saveBody(MessageSource source, Bookmark start) throws IOException {
+  private void saveBody(List<MessageSource> sources) throws IOException {
     if (Files.exists(bodyFile, LinkOption.NOFOLLOW_LINKS)) {
       throw new IOException(bodyFile + " already exists. Name a new file for --save-body.");
     }
@@ -217,13 +275,7 @@ public final class BrowseCommand extends Subcommand {
     }
     List<FoundMessage> found = new ArrayList<>();
     try (ProgressBar bar = output.progressBar()) {
-      selection
-          .search()
-          .forEach(
-              selection.partsOf(source),
-              start,
-              bar,
-              message -> found.add(message) && found.size() < Math.min(limit, 2));
+      search(sources, bar, (_, message) -> found.add(message) && found.size() < Math.min(limit, 2));
     }
     if (found.size() != 1) {
       throw new IOException(

@@ -6,14 +6,17 @@ import io.levee.cli.admin.SnapshotInfo;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
-import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.DestinationJobs;
 import io.levee.cli.message.MessageSource;
 import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Prints messages as they are found, as text or as one JSON object, with progress in between. */
 final class Listing implements ProgressListener, AutoCloseable {
@@ -24,7 +27,8 @@ final class Listing implements ProgressListener, AutoCloseable {
   private final ObjectMapper json = new ObjectMapper();
   private final Output output;
   private final PrintWriter out;
-  private final MessageSource source;
+  private final String name;
+  private final List<MessageSource> sources;
   private final Optional<SnapshotInfo> snapshot;
   private final boolean archived;
   private final boolean sharesTerminal;
@@ -34,10 +38,16 @@ final class Listing implements ProgressListener, AutoCloseable {
   private boolean truncated;
 
   /** If the output is {@code held}, no message appears before the end. */
-  Listing(Output output, MessageSource source, Inspection inspection, boolean held) {
+  Listing(
+      Output output,
+      String name,
+      List<MessageSource> sources,
+      Inspection inspection,
+      boolean held) {
     this.output = output;
     this.out = output.out();
-    this.source = source;
+    this.name = name;
+    this.sources = sources;
     this.snapshot = inspection.snapshot();
     this.sharesTerminal = !held && Output.showsProgressOnTerminal();
     this.archived = inspection.selection().isPresent();
@@ -70,29 +80,34 @@ final class Listing implements ProgressListener, AutoCloseable {
   }
 
   /** Ends the output. {@code next} is the position to continue after, if there may be more. */
-  void finish(Optional<Bookmark> next) throws IOException {
+  void finish(Optional<String> next) throws IOException {
     close();
     if (output.isJson()) {
       out.println(count == 0 ? opening() : "");
-      out.println("], \"next\": " + toJson(next.map(Bookmark::toString).orElse(null)) + "}");
+      out.println("], \"next\": " + toJson(next.orElse(null)) + "}");
       return;
+    }
+    if (isWildcard()) {
+      sources.forEach(it ->
+          out.println(PlainText.of(it.name() + " has " + Plural.of(it.count(), "message") + ".")));
     }
     out.println(
         PlainText.of(
             "%s shown; %s has %s."
                 .formatted(
                     Plural.of(count, "message"),
-                    archived ? "the archive's selection of " + source.name() : source.name(),
-                    Plural.of(source.count(), "message"))));
-    long retries = countOf(source.retries());
+                    archived ? "the archive's selection of " + name : name,
+                    Plural.of(sum(Optional::of), "message"))));
+    long retries = sum(MessageSource::retries);
     if (retries > 0) {
       out.println(
           "That includes "
               + Plural.of(retries, "waiting retry", "waiting retries")
               + ". To list only retries, add: --retries");
     }
-    Optional<DestinationJobs> jobs = source.jobs();
-    long delayed = countOf(source.delayed()) + countOf(jobs.filter(DestinationJobs::isCheap));
+    Optional<DestinationJobs> jobs = sources.getFirst().jobs();
+    long delayed =
+        sum(MessageSource::delayed) + sum(it -> it.jobs().filter(DestinationJobs::isCheap));
     if (delayed > 0) {
       out.println(
           "It also has "
@@ -105,34 +120,53 @@ final class Listing implements ProgressListener, AutoCloseable {
               + Plural.of(jobs.get().scheduler().count(), "scheduled job")
               + ". To list those for this destination, add: --delayed");
     }
-    if (source instanceof DestinationJobs own) {
-      own.virtualTopicHint().ifPresent(out::println);
+    for (MessageSource source : sources) {
+      if (source instanceof DestinationJobs own) {
+        own.virtualTopicHint().ifPresent(out::println);
+      }
     }
     if (truncated) {
       out.println("For whole bodies, raise --max-body or use --save-body.");
     }
-    next.ifPresent(position -> out.println("For the next page, add: --after " + position));
+    next.ifPresent(position ->
+        out.println(
+            "For the next page, add: --after "
+                + (isWildcard() ? PlainText.quote(position) : position)));
   }
 
   private String opening() throws IOException {
     return "{\"source\": "
-        + toJson(source.name())
+        + toJson(name)
         + (snapshot.isPresent() ? ", \"snapshot\": " + toJson(snapshot.get()) : "")
         + ", \"messageCount\": "
-        + source.count()
+        + sum(Optional::of)
         + ", \"delayedCount\": "
-        + countOf(source.delayed())
-        + source
+        + sum(MessageSource::delayed)
+        + sources
+            .getFirst()
             .jobs()
-            .map(jobs -> ", \"jobCount\": " + (jobs.isCheap() ? jobs.count() : "null"))
+            .map(jobs -> ", \"jobCount\": " + (jobs.isCheap() ? sum(MessageSource::jobs) : "null"))
             .orElse("")
         + ", \"retryCount\": "
-        + countOf(source.retries())
+        + sum(MessageSource::retries)
+        + (isWildcard() ? ", \"matches\": " + toJson(counts()) : "")
         + ", \"messages\": [";
   }
 
-  private static long countOf(Optional<? extends MessageSource> part) {
-    return part.map(MessageSource::count).orElse(0L);
+  private boolean isWildcard() {
+    return !name.equals(sources.getFirst().name()) || sources.size() > 1;
+  }
+
+  private Map<String, Long> counts() {
+    Map<String, Long> counts = new LinkedHashMap<>();
+    sources.forEach(source -> counts.put(source.name(), source.count()));
+    return counts;
+  }
+
+  private long sum(Function<MessageSource, Optional<? extends MessageSource>> part) {
+    return sources.stream()
+        .mapToLong(it -> part.apply(it).map(MessageSource::count).orElse(0L))
+        .sum();
   }
 
   private String toJson(Object value) throws IOException {

@@ -57,8 +57,8 @@ public final class DeleteCommand extends EditCommand {
   }
 
   @Override
-  MessageSource source(MessageStore store) throws IOException {
-    return Sources.resolve(store, sourceName, subscription);
+  Sources.Matches sources(MessageStore store) throws IOException {
+    return resolve(store, sourceName, subscription);
   }
 
   @Override

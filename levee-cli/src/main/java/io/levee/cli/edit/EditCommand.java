@@ -10,40 +10,34 @@ import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.console.Subcommand;
 import io.levee.cli.console.YesOption;
-import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.DestinationJobs;
-import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Search;
 import io.levee.cli.message.Selection;
+import io.levee.cli.message.Sources;
 import io.levee.cli.option.StoreConverter;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.edit.Edit;
-import io.levee.leveldb.edit.EditCodec.Owner;
 import io.levee.leveldb.edit.Editor;
-import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
 import io.levee.leveldb.edit.UnknownEditOutcomeException;
 import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.read.DelayedJobs;
-import io.levee.store.Destination.Kind;
-import io.levee.store.DestinationInfo;
 import io.levee.store.JobMarks;
 import io.levee.store.MessageStore;
-import io.levee.store.PlainText;
-import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.LongFunction;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -92,14 +86,12 @@ abstract class EditCommand extends Subcommand {
 
   private final Verb verb;
   private Optional<OnlineEditor> consumerSearch = Optional.empty();
-  private EditRun writing;
-  private Edit purge;
-  private final EditRun.Plan planned = new EditRun.Plan();
-  private Optional<Subject> shortcut = Optional.empty();
+  private final List<SourceEdit> edits = new ArrayList<>();
+  private Sources.Matches matches;
   private long plannedCommit;
   private EditReport plan;
   private boolean awaitsService;
-  private Optional<Undo> undo = Optional.empty();
+  private boolean archived;
 
   EditCommand(Verb verb) {
     this.verb = verb;
@@ -108,7 +100,17 @@ abstract class EditCommand extends Subcommand {
   /** The chosen messages. Throws {@link ParameterException} if the options contradict. */
   abstract Selection selection();
 
-  abstract MessageSource source(MessageStore store) throws IOException;
+  abstract Sources.Matches sources(MessageStore store) throws IOException;
+
+  final Sources.Matches resolve(MessageStore store, String name, Optional<String> subscription)
+      throws IOException {
+    return Sources.resolve(store, name, subscription, filter.isDelayed());
+  }
+
+  /** Whether it destroys messages, which an archive then has to bring back. */
+  boolean destroys() {
+    return verb.equals(Verb.DELETE);
+  }
 
   abstract Action action(MessageStore store, MessageSource source) throws IOException;
 
@@ -142,7 +144,6 @@ abstract class EditCommand extends Subcommand {
     }
     StorePlace place = StorePlace.in(directory, output::warn);
     boolean running;
-    boolean isFinal;
     try (Inspection inspection = open(place);
         LevelDbMessageStore store = inspection.openStore()) {
       running = inspection.isRunning();
@@ -154,56 +155,65 @@ abstract class EditCommand extends Subcommand {
         consumerSearch = Optional.of(new OnlineEditor(inspection, EditMark.NO_LABEL, true));
       }
       plannedCommit = store.status().commitNumber();
-      MessageSource source = source(store);
-      if (filter.narrow(source).orElse(source) instanceof DestinationJobs jobs) {
-        jobs.virtualTopicHint().ifPresent(output::warn);
-      }
-      shortcut = planShortcut(source, inspection);
-      plan = run(store, selection, Optional.empty());
-      awaitsService = !running && plan.changed() > 0 && hasJobRows(store);
+      plan = plan(store, inspection, selection);
+      awaitsService = !running && plan.changed > 0 && hasJobRows(store);
       if (awaitsService && output.isJson()) {
         output.warn(STOPPED_SERVICE);
       }
-      isFinal = verb.equals(Verb.DELETE) && store.archiveStatus().isEmpty();
-      if (!dryRun && verb.equals(Verb.DELETE) && store.archiveStatus().isPresent()) {
-        undo =
-            Optional.of(
-                new Undo(
-                    inspection,
-                    address(filter.narrow(source).orElse(source), source),
-                    plan.delayed() > 0));
-        if (!store.archiveStatus().get().restorable()) {
-          output.warn(
-              "The archive cannot be restored at present, so it may be unable to undo this. 'levee stats' shows why.");
-        }
+      archived = destroys() && store.archiveStatus().isPresent();
+      if (!dryRun && archived && !store.archiveStatus().get().restorable()) {
+        output.warn(
+            "The archive cannot be restored at present, so it may be unable to undo this. 'levee stats' shows why.");
       }
     }
-    if (plan.changed() == 0) {
-      return print(dryRun ? plan : plan.asDone(0), false);
+    if (plan.changed == 0) {
+      plan.dryRun = dryRun;
+      plan.matches.forEach(each -> each.dryRun = dryRun);
+      return print(plan, false);
     }
     if (dryRun) {
-      return print(plan, isFinal);
+      return print(plan, destroys() && !archived);
     }
-    if (!yes.isGiven() && !confirm(isFinal)) {
+    if (!yes.isGiven() && !confirm()) {
       output.warn("Cancelled. No message was changed.");
       return Exit.FAILED;
     }
-    return write(place, selection, running);
+    return write(place, running);
+  }
+
+  private EditReport plan(MessageStore store, Inspection inspection, Selection selection)
+      throws IOException {
+    matches = sources(store);
+    selection.validate(spec, matches);
+    matches.hint().ifPresent(output::warn);
+    for (MessageSource source : matches.all()) {
+      if (filter.narrow(source).orElse(source) instanceof DestinationJobs jobs) {
+        jobs.virtualTopicHint().ifPresent(output::warn);
+      }
+    }
+    SourceEdit.Context context = new SourceEdit.Context(this, selection, filter, output, dryRun);
+    long room = selection.limit().map(Integer::longValue).orElse(Long.MAX_VALUE);
+    List<EditReport> reports = new ArrayList<>();
+    try (ProgressBar bar = output.progressBar()) {
+      for (MessageSource source : matches.all()) {
+        edits.add(new SourceEdit(context, source.name()));
+        reports.add(edits.getLast().plan(source, store, inspection, room, consumerSearch, bar));
+        room -= reports.getLast().changed;
+      }
+    }
+    SourceEdit.requireFound(
+        Search.missingInAll(edits.stream().map(SourceEdit::search).toList()),
+        matches.wildcard() ? matches.name() : edits.getFirst().searched());
+    return total(reports);
+  }
+
+  private EditReport total(List<EditReport> reports) {
+    return matches.wildcard() ? EditReport.total(matches.name(), reports) : reports.getFirst();
   }
 
   private static boolean hasJobRows(MessageStore store) {
     return store.collections().list().stream()
         .anyMatch(marks -> marks.name().startsWith(JobMarks.PREFIX) && marks.count() > 0);
-  }
-
-  /** The name under which an archive has the messages of that {@code part} of a source. */
-  private static String address(MessageSource part, MessageSource source) {
-    if (part instanceof DestinationJobs jobs) {
-      return jobs.scheduler().name();
-    }
-    return source instanceof DestinationSource stored
-        ? stored.info().destination().toString()
-        : source.name();
   }
 
   private Inspection open(StorePlace place) throws IOException {
@@ -217,27 +227,16 @@ abstract class EditCommand extends Subcommand {
     return OnlineOption.whileStopped(() -> Inspection.ofStopped(place));
   }
 
-  private boolean confirm(boolean isFinal) throws IOException {
-    PrintWriter err = spec.commandLine().getErr();
-    print(plan, isFinal, err);
-    return yes.confirms(
-        undo.isPresent() ? "Only the archive keeps a copy." : "This cannot be undone.");
+  private boolean confirm() throws IOException {
+    print(plan, destroys() && !archived, spec.commandLine().getErr());
+    return yes.confirms(archived ? "Only the archive keeps a copy." : "This cannot be undone.");
   }
 
-  private int write(StorePlace place, Selection selection, boolean running) throws IOException {
+  private int write(StorePlace place, boolean running) throws IOException {
     try {
-      EditReport done = running ? writeOnline(place, selection) : writeOffline(place, selection);
-      long unstored = purge == null ? 0 : purge.unstored();
-      long dispatched = purge == null ? 0 : purge.dispatched();
-      return print(
-          undo.isPresent() && done.changed() > unstored
-              ? done.undoneBy(
-                  undo.get().steps(done.changed() > unstored + dispatched, dispatched, unstored))
-              : done,
-          false);
+      return print(running ? writeOnline(place) : writeOffline(place), false);
     } catch (IOException | UncheckedIOException | StoreException | EngineException e) {
-      long done =
-          Math.max(writing == null ? 0 : writing.committed(), purge == null ? 0 : purge.changed());
+      long done = edits.stream().mapToLong(SourceEdit::committed).sum();
       boolean unknown = e instanceof UnknownEditOutcomeException;
       if (done == 0 && !unknown) {
         throw e;
@@ -250,12 +249,13 @@ abstract class EditCommand extends Subcommand {
                   Plural.of(done, "message"),
                   unknown ? ", and perhaps more," : "",
                   ErrorLine.of(e)));
-      undo.ifPresent(it -> it.steps(true, 0, 0).lines().forEach(output::warn));
+      edits.forEach(
+          edit -> edit.undoAfterFailure().ifPresent(undo -> undo.lines().forEach(output::warn)));
       return Exit.BAD;
     }
   }
 
-  private EditReport writeOffline(StorePlace place, Selection selection) throws IOException {
+  private EditReport writeOffline(StorePlace place) throws IOException {
     // What is due was planned as delayed, so it must not join its queue or log topic meanwhile.
     try (MessageStore store = place.open(DelayedJobs::pauseAll)) {
       // The lock was released during the question, so that it could not keep a broker waiting.
@@ -263,86 +263,42 @@ abstract class EditCommand extends Subcommand {
         throw new IOException(
             "Another process has changed the store since the plan. Nothing was edited. Run the command again.");
       }
-      Editor.Client client = new Editor.LabelledClient(beginAfter(store), () -> {});
-      EditReport done = run(store, selection, Optional.of(new EditWriter.Offline(store, client)));
-      undo.ifPresent(it -> it.end(new Owner(store.status().commitNumber(), Optional.empty())));
-      return done;
+      return write(
+          store,
+          label -> new EditWriter.Offline(store, new Editor.LabelledClient(label, () -> {})));
     }
   }
 
   /** Selects on a new snapshot, because the store keeps none while the operator thinks. */
-  private EditReport writeOnline(StorePlace place, Selection selection) throws IOException {
+  private EditReport writeOnline(StorePlace place) throws IOException {
     try (Inspection inspection = Inspection.toEdit(place);
         MessageStore store = inspection.openStore()) {
-      OnlineEditor editor =
-          new OnlineEditor(inspection, beginAfter(store), consumerSearch.isPresent());
-      EditReport done = run(store, selection, Optional.of(new EditWriter.Online(editor)));
-      try {
-        if (undo.isPresent()) {
-          undo.get().end(editor.requireAccepting());
-        }
-      } catch (IOException | EngineException e) {
-        output.warn("The edit is complete, but the store no longer answers: " + ErrorLine.of(e));
-      }
-      return done;
+      return write(
+          store,
+          label ->
+              new EditWriter.Online(
+                  new OnlineEditor(inspection, label, consumerSearch.isPresent())));
     }
   }
 
-  /** Returns the edit's label. */
-  private long beginAfter(MessageStore state) {
-    undo.ifPresent(it -> it.beginAfter(state.status().commitNumber()));
-    // Now, because a killed command prints nothing more.
-    undo.ifPresent(it ->
-        output.warn("If this is interrupted, export what it deleted with: " + it.export(it.label)));
-    return undo.map(it -> it.label).orElse(EditMark.NO_LABEL);
-  }
-
-  /** Without a {@code writer} it only plans. */
-  private EditReport run(MessageStore store, Selection selection, Optional<EditWriter> writer)
+  /** Each source has a label of its own, because its messages return to it alone. */
+  private EditReport write(MessageStore store, LongFunction<EditWriter> writers)
       throws IOException {
-    boolean planning = writer.isEmpty();
-    if (!planning && shortcut.isPresent()) {
-      try (ProgressBar bar = output.progressBar()) {
-        bar.progress("Editing " + plan.source(), 0, 0);
-        return plan.asDone(purge(shortcut.get(), writer.get()));
-      }
+    Map<String, MessageSource> sources = new HashMap<>();
+    if (edits.stream().anyMatch(SourceEdit::needsSource)) {
+      sources(store).all().forEach(source -> sources.put(source.name(), source));
     }
-    MessageSource source = source(store);
-    Optional<MessageSource> narrowed = filter.narrow(source);
-    List<MessageSource> parts =
-        narrowed.isPresent() ? List.of(narrowed.get()) : parts(source, selection);
-    Optional<MessageSource> unselected =
-        DelayFilter.delayedOf(source)
-            .filter(delayed -> !(delayed instanceof DestinationJobs jobs) || jobs.isCheap())
-            .filter(
-                delayed -> parts.stream().noneMatch(part -> part.name().equals(delayed.name())));
+    List<EditReport> reports = new ArrayList<>();
     try (ProgressBar bar = output.progressBar()) {
-      String phase = (planning ? "Reading " : "Editing ") + source.name();
-      ProgressListener progress = (scan, done, total) -> bar.progress(phase, done, total);
-      long kept = unselected.isPresent() ? selection.countIn(unselected.get(), progress) : 0;
-      if (shortcut.isPresent()) {
-        long all = parts.stream().mapToLong(MessageSource::count).sum();
-        long delayed = all - source.count();
-        long retries = source.retries().map(MessageSource::count).orElse(0L);
-        long unstored =
-            shortcut.get() instanceof Subject.Whole whole ? whole.unstored().count() : 0;
-        return EditReport.ofPurge(source.name(), all + unstored, delayed, retries, kept);
+      for (SourceEdit edit : edits) {
+        EditWriter writer = writers.apply(edit.begin(store, bar));
+        reports.add(edit.write(sources.get(edit.name()), store, writer, bar));
       }
-      Action action =
-          parts.get(0) instanceof DestinationJobs jobs ? cancelling(jobs) : action(store, source);
-      EditRun run = new EditRun(store, action, planned, writer);
-      writing = planning ? null : run;
-      if (planning && consumerSearch.isPresent()) {
-        run.findConsumers(consumerSearch.get());
-      }
-      Search search = select(selection, parts, progress, run);
-      EditReport report = run.finish(source.name(), kept);
-      report.left().putAll(search.undecided());
-      return report;
     }
+    return total(reports);
   }
 
-  private Action cancelling(DestinationJobs jobs) throws IOException {
+  final Action cancelling(DestinationJobs jobs) throws IOException {
     if (!verb.equals(Verb.DELETE)) {
       throw new IOException(
           "The broker's scheduled jobs cannot be moved or run early. Use 'levee export --delayed'"
@@ -353,72 +309,6 @@ abstract class EditCommand extends Subcommand {
             "the job also sends to another destination; to cancel it for all, delete it from "
                 + jobs.scheduler().name());
     return job -> jobs.isShared(job) ? shared : Action.DELETE.plan(job);
-  }
-
-  /** Empty if the edit must name each message. */
-  private Optional<Subject> planShortcut(MessageSource source, Inspection inspection)
-      throws IOException {
-    Optional<Subject> all = filter.narrow(source).isPresent() ? Optional.empty() : shortcut(source);
-    if (!inspection.isRunning() || !(all.orElse(null) instanceof Subject.Whole whole)) {
-      return all;
-    }
-    DestinationInfo info = ((DestinationSource) source).info();
-    // A broker has to take a topic's messages from each subscription, and no sequence number
-    // tells a new job from a planned one.
-    if (whole.destination().kind() == Kind.TOPIC || info.delayedCount() > 0) {
-      return Optional.empty();
-    }
-    return Optional.of(whole.through(info.lastSequence(), countUnstored(whole, inspection)));
-  }
-
-  private Subject.Unstored countUnstored(Subject.Whole queue, Inspection inspection)
-      throws IOException {
-    Edit count = new Edit(Operation.of(Operation.Action.COUNT, queue));
-    try {
-      if (inspection.isBrokers()) {
-        new OnlineEditor(inspection).apply(List.of(count));
-      }
-    } catch (IOException | EngineException e) {
-      if (!dryRun) {
-        throw e;
-      }
-      output.warn("Cannot count the non-persistent messages: " + ErrorLine.of(e));
-    }
-    return count.counted();
-  }
-
-  private long purge(Subject all, EditWriter writer) throws IOException {
-    purge = new Edit(Operation.of(Operation.Action.DELETE, all));
-    writer.purge(purge);
-    return purge.changed();
-  }
-
-  private Search select(
-      Selection selection, List<MessageSource> parts, ProgressListener progress, EditRun run)
-      throws IOException {
-    long limit = selection.limit().map(Integer::longValue).orElse(Long.MAX_VALUE);
-    Search search = selection.search();
-    search.forEach(
-        parts,
-        Bookmark.START,
-        progress,
-        message -> {
-          run.add(message);
-          return run.changed() < limit;
-        });
-    Set<String> missing = search.missing();
-    if (!missing.isEmpty()) {
-      String searched =
-          parts.stream()
-              .filter(part -> part.equals(parts.get(0)) || part.count() > 0)
-              .map(MessageSource::name)
-              .collect(Collectors.joining(" or "));
-      throw new IOException(
-          PlainText.of(
-              "No message %s in %s. Run 'levee browse' to list its messages."
-                  .formatted(String.join(", ", missing), searched)));
-    }
-    return search;
   }
 
   private void print(EditReport report, boolean isFinal, PrintWriter out) {
@@ -433,6 +323,6 @@ abstract class EditCommand extends Subcommand {
 
   private int print(EditReport report, boolean isFinal) {
     output.print(report, out -> print(report, isFinal, out));
-    return report.left().isEmpty() ? Exit.DONE : Exit.BAD;
+    return report.left.isEmpty() ? Exit.DONE : Exit.BAD;
   }
 }

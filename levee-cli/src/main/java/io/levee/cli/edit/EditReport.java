@@ -1,85 +1,98 @@
 package io.levee.cli.edit;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Plural;
 import io.levee.store.PlainText;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
-/**
- * What an edit did, or would do in a dry run.
- *
- * @param changed how many messages left the source, or stopped waiting
- * @param delayed how many of them were delayed jobs or messages
- * @param retries how many of them waited for a retry
- * @param targets how many of them went to each destination
- * @param subscriptions how many of those went to one subscription alone, by topic and subscription
- * @param created the targets that did not exist before
- * @param left how many selected messages stayed in the source, by reason
- * @param disconnected the consumers that had selected messages, with {@code --dispatched}
- * @param delayedKept how many delayed jobs or messages match, but were not selected without {@code
- *     --delayed}
- * @param undo null unless an archive can undo the edit
- */
-record EditReport(
-    String source,
-    boolean dryRun,
-    long changed,
-    long delayed,
-    long retries,
-    Map<String, Long> targets,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Map<String, Long>> subscriptions,
-    List<String> created,
-    Map<String, Long> left,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> disconnected,
-    long delayedKept,
-    @JsonInclude(JsonInclude.Include.NON_NULL) Undo.Steps undo) {
+/** What an edit did, or would do in a dry run. Its fields are the JSON output. */
+@JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
+final class EditReport {
 
   private static final int MAX_CONSUMERS = 20;
 
-  /** The plan of a purge in one step. */
-  static EditReport ofPurge(String source, long count, long delayed, long retries, long kept) {
-    return new EditReport(
-        source, true, count, delayed, retries, Map.of(), Map.of(), List.of(), Map.of(), List.of(),
-        kept, null);
+  final String source;
+  boolean dryRun;
+
+  /** How many messages left the source, or stopped waiting. */
+  long changed;
+
+  /** How many of them were delayed jobs or messages. */
+  long delayed;
+
+  /** How many of them waited for a retry. */
+  long retries;
+
+  /** How many of them went to each destination. */
+  final Map<String, Long> targets = new TreeMap<>();
+
+  /** How many of those went to one subscription alone, by topic and subscription. */
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  final Map<String, Map<String, Long>> subscriptions = new TreeMap<>();
+
+  /** The targets that did not exist before. */
+  final Set<String> created = new TreeSet<>();
+
+  /** How many selected messages stayed in the source, by reason. */
+  final Map<String, Long> left = new TreeMap<>();
+
+  /** The consumers that had selected messages, with {@code --dispatched}. */
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  final Set<String> disconnected = new TreeSet<>();
+
+  /** How many delayed ones match, but were not selected without {@code --delayed}. */
+  long delayedKept;
+
+  /** Null unless an archive can undo the edit. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  Undo.Steps undo;
+
+  /** For a wildcard, the report of each source. The other fields then have the totals. */
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  final List<EditReport> matches = new ArrayList<>();
+
+  EditReport(String source, boolean dryRun) {
+    this.source = source;
+    this.dryRun = dryRun;
   }
 
-  /** The same as the result of a real run that has changed {@code count} messages. */
-  EditReport asDone(long count) {
-    return new EditReport(
-        source,
-        false,
-        count,
-        delayed,
-        retries,
-        targets,
-        subscriptions,
-        created,
-        left,
-        disconnected,
-        delayedKept,
-        undo);
-  }
-
-  EditReport undoneBy(Undo.Steps steps) {
-    return new EditReport(
-        source,
-        dryRun,
-        changed,
-        delayed,
-        retries,
-        targets,
-        subscriptions,
-        created,
-        left,
-        disconnected,
-        delayedKept,
-        steps);
+  static EditReport total(String wildcard, List<EditReport> matches) {
+    EditReport total = new EditReport(wildcard, matches.getFirst().dryRun);
+    for (EditReport each : matches) {
+      total.matches.add(each);
+      total.changed += each.changed;
+      total.delayed += each.delayed;
+      total.retries += each.retries;
+      total.delayedKept += each.delayedKept;
+      total.created.addAll(each.created);
+      each.targets.forEach((target, count) -> total.targets.merge(target, count, Long::sum));
+      each.left.forEach((reason, count) -> total.left.merge(reason, count, Long::sum));
+    }
+    return total;
   }
 
   void print(Verb verb, PrintWriter out) {
     String action = dryRun ? "Would " + verb.infinitive() : verb.past();
+    if (!matches.isEmpty()) {
+      matches.forEach(each -> each.print(verb, out));
+      line(
+          out,
+          "%s %s in all, %s %s of %s."
+              .formatted(
+                  action,
+                  Plural.of(changed, "message"),
+                  verb.relation(),
+                  Plural.of(matches.size(), "match", "matches"),
+                  source));
+      return;
+    }
     line(
         out,
         "%s %s %s %s.".formatted(action, Plural.of(changed, "message"), verb.relation(), source));

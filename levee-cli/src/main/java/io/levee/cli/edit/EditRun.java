@@ -17,9 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Applies an action to messages in synced batches. All operations for one message are in the same
@@ -43,22 +41,22 @@ final class EditRun {
   private final Action action;
   private final Plan plan;
   private final Optional<EditWriter> writer;
-  private final Map<String, Long> targets = new TreeMap<>();
-  private final Map<String, Map<String, Long>> subscriptions = new TreeMap<>();
-  private final Set<String> created = new TreeSet<>();
-  private final Map<String, Long> left = new TreeMap<>();
+  private final EditReport report;
   private final Map<Edit, Change> pending = new LinkedHashMap<>();
   private final Map<Edit, Subject> waits = new HashMap<>();
-  private final Set<String> disconnected = new TreeSet<>();
+
   private final List<Edit> questions = new ArrayList<>();
   private Optional<EditWriter.Online> broker = Optional.empty();
   private long batchBytes;
-  private long changed;
-  private long delayed;
-  private long retries;
 
   /** Without a {@code writer} it is a dry run, which fills {@code plan}. A real run keeps to it. */
-  EditRun(MessageStore store, Action action, Plan plan, Optional<EditWriter> writer) {
+  EditRun(
+      MessageStore store,
+      Action action,
+      Plan plan,
+      Optional<EditWriter> writer,
+      EditReport report) {
+    this.report = report;
     this.plan = plan;
     this.store = store;
     this.action = action;
@@ -73,12 +71,7 @@ final class EditRun {
 
   /** How many messages were changed, including those of the open batch. */
   long changed() {
-    return changed + pending.size();
-  }
-
-  /** How many messages were changed durably. */
-  long committed() {
-    return changed;
+    return report.changed + pending.size();
   }
 
   void add(FoundMessage message) throws IOException {
@@ -103,8 +96,8 @@ final class EditRun {
   }
 
   private void leave(String reason) {
-    boolean listed = left.size() < MAX_REASONS || left.containsKey(reason);
-    left.merge(listed ? reason : "other reasons", 1L, Long::sum);
+    boolean listed = report.left.size() < MAX_REASONS || report.left.containsKey(reason);
+    report.left.merge(listed ? reason : "other reasons", 1L, Long::sum);
   }
 
   private void apply(Change change, FoundMessage message) throws IOException {
@@ -112,7 +105,7 @@ final class EditRun {
         .operation()
         .target()
         .filter(target -> store.find(target).isEmpty())
-        .ifPresent(target -> created.add(target.toString()));
+        .ifPresent(target -> report.created.add(target.toString()));
     if (writer.isEmpty()) {
       plan.changed().add(message);
       count(change, message.delay().orElse(null));
@@ -136,25 +129,28 @@ final class EditRun {
 
   /** {@code wait} is null for a message that was available. */
   private void count(Change done, Subject wait) {
-    changed++;
-    done.operation().target().ifPresent(target -> targets.merge(target.toString(), 1L, Long::sum));
+    report.changed++;
+    done.operation()
+        .target()
+        .ifPresent(target -> report.targets.merge(target.toString(), 1L, Long::sum));
     if (done.recipient().isPresent()) {
-      subscriptions
+      report
+          .subscriptions
           .computeIfAbsent(
               done.operation().target().orElseThrow().toString(), any -> new TreeMap<>())
           .merge(done.recipient().get(), 1L, Long::sum);
     }
     if (wait instanceof Subject.Retry) {
-      retries++;
+      report.retries++;
     } else if (wait != null) {
-      delayed++;
+      report.delayed++;
     }
   }
 
   private void ask() throws IOException {
     if (!questions.isEmpty()) {
       broker.orElseThrow().owner().apply(questions);
-      questions.forEach(question -> disconnected.addAll(question.disconnected()));
+      questions.forEach(question -> report.disconnected.addAll(question.disconnected()));
       questions.clear();
       batchBytes = 0;
     }
@@ -168,7 +164,7 @@ final class EditRun {
       writer.orElseThrow().write(pending);
     } finally { // a running store can fail after a part of the batch
       pending.forEach((edit, change) -> {
-        disconnected.addAll(edit.disconnected());
+        report.disconnected.addAll(edit.disconnected());
         edit.reasonLeft().ifPresent(this::leave);
         if (edit.changed() > 0) {
           count(change, waits.get(edit));
@@ -181,21 +177,8 @@ final class EditRun {
   }
 
   /** Commits the last batch. */
-  EditReport finish(String source, long delayedKept) throws IOException {
+  void finish() throws IOException {
     ask();
     commit();
-    return new EditReport(
-        source,
-        writer.isEmpty(),
-        changed,
-        delayed,
-        retries,
-        targets,
-        subscriptions,
-        List.copyOf(created),
-        left,
-        List.copyOf(disconnected),
-        delayedKept,
-        null);
   }
 }

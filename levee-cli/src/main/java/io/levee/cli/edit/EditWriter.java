@@ -5,6 +5,7 @@ import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.message.FoundMessage;
 import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.EditCodec.Owner;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.StoreEditor;
 import io.levee.leveldb.edit.Subject;
@@ -14,6 +15,7 @@ import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Commits the batches of an edit. */
 sealed interface EditWriter {
@@ -26,6 +28,9 @@ sealed interface EditWriter {
 
   /** Deletes all messages of a source in one step. */
   void purge(Edit edit) throws IOException;
+
+  /** Ends the edit of one source, and returns its last commit. */
+  Owner end() throws IOException;
 
   /** Writes to a store that the command has opened itself. */
   record Offline(MessageStore store, Editor.Client client) implements EditWriter {
@@ -60,6 +65,11 @@ sealed interface EditWriter {
     public void purge(Edit edit) throws IOException {
       new StoreEditor(store).apply(List.of(edit), client);
     }
+
+    @Override
+    public Owner end() {
+      return new Owner(store.status().commitNumber(), Optional.empty());
+    }
   }
 
   /** Asks the process that has the store open. */
@@ -86,6 +96,11 @@ sealed interface EditWriter {
     @Override
     public void purge(Edit edit) throws IOException {
       owner.apply(List.of(edit));
+    }
+
+    @Override
+    public Owner end() throws IOException {
+      return owner.requireAccepting();
     }
   }
 }

@@ -2,10 +2,12 @@ package io.levee.cli.edit;
 
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Sources;
+import io.levee.cli.option.DestinationPattern;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -22,6 +24,7 @@ import picocli.CommandLine.TypeConversionException;
       "  levee move data/levee orders --to orders.parked --id 1/42 --yes",
       "  levee move data/levee orders --to orders.parked --id 1/42 --online --dispatched",
       "  levee move data/levee events --subscription app:audit --to parked --id 131",
+      "  levee move data/levee 'orders.*.eu' --to orders.parked --all --dry-run",
       "  levee move data/levee orders.parked --to orders --all --dry-run",
       "",
       EditCommand.EXIT_STATUS
@@ -32,7 +35,8 @@ public final class MoveCommand extends TransferCommand {
       paramLabel = "SOURCE",
       index = "1",
       description =
-          "A queue or dead-letter channel: NAME, queue://NAME or dlc://NAME. With --subscription, topic://NAME.")
+          "A queue or dead-letter channel: NAME, queue://NAME or dlc://NAME. With --subscription, topic://NAME."
+              + DestinationPattern.HELP)
   private String sourceName;
 
   @Option(
@@ -80,8 +84,17 @@ public final class MoveCommand extends TransferCommand {
   }
 
   @Override
-  MessageSource source(MessageStore store) throws IOException {
-    return Sources.resolve(store, sourceName, subscription);
+  Sources.Matches sources(MessageStore store) throws IOException {
+    Sources.Matches found = resolve(store, sourceName, subscription);
+    List<MessageSource> others =
+        found.all().stream().filter(it -> !it.name().equals(target.toString())).toList();
+    return others.isEmpty() || others.size() == found.all().size()
+        ? found
+        : new Sources.Matches(
+            found.name(),
+            true,
+            others,
+            Optional.of(target + " matches too, but is the target, so its messages stay."));
   }
 
   @Override

@@ -16,11 +16,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "purge",
-    description = "Deletes all messages of one source.",
+    description = "Deletes all messages of a source.",
     footer = {
       "",
       "Examples:",
       "  levee purge data/levee orders --dry-run",
+      "  levee purge data/levee 'DLQ.>' --online",
       "  levee purge data/levee reminders --delayed --yes",
       "  levee purge data/levee topic://events --subscription app:audit --yes",
       "",
@@ -44,8 +45,8 @@ public final class PurgeCommand extends EditCommand {
   }
 
   @Override
-  MessageSource source(MessageStore store) throws IOException {
-    return Sources.resolve(store, sourceName, subscription);
+  Sources.Matches sources(MessageStore store) throws IOException {
+    return resolve(store, sourceName, subscription);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.levee.cli.edit.Action.Step;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Sources;
+import io.levee.cli.option.DestinationPattern;
 import io.levee.leveldb.damage.DamagedRecords;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  levee dlq retry data/levee --all --dry-run",
+      "  levee dlq retry data/levee 'DLQ.>' --all --online",
       "  levee dlq retry data/levee DLQ.orders --selector \"region = 'eu'\" --yes",
       "",
       EditCommand.EXIT_STATUS
@@ -36,7 +38,8 @@ final class RetryCommand extends TransferCommand {
       index = "1",
       arity = "0..1",
       description =
-          "A dead-letter queue or channel (default: queue://ActiveMQ.DLQ, or else the store's only channel).")
+          "A dead-letter queue or channel (default: queue://ActiveMQ.DLQ, or else the store's only channel)."
+              + DestinationPattern.HELP)
   private Optional<String> sourceName = Optional.empty();
 
   RetryCommand() {
@@ -44,9 +47,9 @@ final class RetryCommand extends TransferCommand {
   }
 
   @Override
-  MessageSource source(MessageStore store) throws IOException {
+  Sources.Matches sources(MessageStore store) throws IOException {
     String name = sourceName.isPresent() ? sourceName.get() : defaultSource(store);
-    return Sources.resolve(store, name, Optional.empty());
+    return resolve(store, name, Optional.empty());
   }
 
   private static String defaultSource(MessageStore store) throws IOException {

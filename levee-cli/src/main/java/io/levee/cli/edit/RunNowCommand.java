@@ -4,6 +4,7 @@ import io.levee.cli.edit.Action.Change;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
+import io.levee.cli.option.DestinationPattern;
 import io.levee.leveldb.edit.Operation;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;
@@ -32,7 +33,8 @@ public final class RunNowCommand extends EditCommand {
   @Parameters(
       paramLabel = "SOURCE",
       index = "1",
-      description = "A queue or log topic: NAME, queue://NAME or log://NAME.")
+      description =
+          "A queue or log topic: NAME, queue://NAME or log://NAME." + DestinationPattern.HELP)
   private String sourceName;
 
   @Mixin private Selection selection;
@@ -51,14 +53,15 @@ public final class RunNowCommand extends EditCommand {
   }
 
   @Override
-  MessageSource source(MessageStore store) throws IOException {
-    MessageSource source = Sources.resolve(store, sourceName, Optional.empty());
+  Sources.Matches sources(MessageStore store) throws IOException {
+    Sources.Matches sources = resolve(store, sourceName, Optional.empty());
+    MessageSource source = sources.all().getFirst();
     if (source.delayed().isEmpty()) {
       throw new IOException(
           "Cannot run messages of %s early. The source must be a queue or a log topic."
               .formatted(PlainText.of(source.name())));
     }
-    return source;
+    return sources;
   }
 
   @Override

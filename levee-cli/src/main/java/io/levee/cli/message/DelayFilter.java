@@ -31,6 +31,11 @@ public final class DelayFilter {
     return delayed || retries;
   }
 
+  /** Whether {@code --delayed} was given. */
+  public boolean isDelayed() {
+    return delayed;
+  }
+
   /** Whether {@code message} is in the part of its source that the options name, if any. */
   public boolean includes(FoundMessage message) {
     boolean retry = message.delay().orElse(null) instanceof Subject.Retry;

@@ -5,8 +5,11 @@ import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,25 +25,60 @@ public final class DestinationJobs implements MessageSource {
   private static final Pattern CONSUMER_QUEUE =
       Pattern.compile("(?s)queue://Consumer\\.[^.]+\\.(VirtualTopic\\..+)");
 
+  /** Counts the jobs of all destinations in one pass, when it is first asked. */
+  static final class Census {
+    private final MessageStore store;
+    private Map<String, Long> counts;
+    private boolean damaged;
+
+    Census(MessageStore store) {
+      this.store = store;
+    }
+
+    /** Empty if the store has no broker's scheduler. {@code destination} has its scheme. */
+    Optional<DestinationJobs> jobsOf(String destination) {
+      return collection().map(it -> new DestinationJobs(this, it, destination));
+    }
+
+    Set<String> destinations() {
+      return counts().keySet();
+    }
+
+    private Optional<CollectionInfo> collection() {
+      return store.collections().find(BrokerCollections.jobsOf(BrokerCollections.BROKER_SCHEDULER));
+    }
+
+    private Map<String, Long> counts() {
+      if (counts == null) {
+        Map<String, Long> found = new HashMap<>();
+        collection().ifPresent(it -> count(new JobSource(store, it), found));
+        counts = found;
+      }
+      return counts;
+    }
+
+    private void count(JobSource all, Map<String, Long> found) {
+      for (List<FoundMessage> page = all.after(Bookmark.START);
+          !page.isEmpty();
+          page = all.after(page.getLast().position())) {
+        for (FoundMessage job : page) {
+          damaged |= job.isUnreadable();
+          Set.copyOf(targets(job)).forEach(target -> found.merge(target, 1L, Long::sum));
+        }
+      }
+    }
+  }
+
+  private final Census census;
   private final JobSource all;
   private final String destination;
   private boolean cheap;
-  private long count = -1;
-  private boolean none;
 
-  private DestinationJobs(MessageStore store, CollectionInfo jobs, String destination) {
-    this.all = new JobSource(store, jobs);
+  private DestinationJobs(Census census, CollectionInfo jobs, String destination) {
+    this.census = census;
+    this.all = new JobSource(census.store, jobs);
     this.destination = destination;
     this.cheap = jobs.bytes() <= CHEAP_BYTES;
-  }
-
-  /** Empty if the store has no broker's scheduler. {@code destination} has its scheme. */
-  static Optional<DestinationJobs> of(MessageStore store, String destination) {
-    String name = BrokerCollections.jobsOf(BrokerCollections.BROKER_SCHEDULER);
-    return store.collections().list().stream()
-        .filter(collection -> collection.name().equals(name))
-        .findAny()
-        .map(jobs -> new DestinationJobs(store, jobs, destination));
   }
 
   /** The jobs of all destinations. */
@@ -93,19 +131,7 @@ public final class DestinationJobs implements MessageSource {
 
   @Override
   public long count() {
-    if (count < 0) {
-      long found = 0;
-      boolean any = false;
-      for (List<FoundMessage> page = after(Bookmark.START);
-          !page.isEmpty();
-          page = after(page.getLast().position())) {
-        found += page.stream().filter(job -> !job.isUnreadable()).count();
-        any = true;
-      }
-      none = !any;
-      count = found;
-    }
-    return count;
+    return census.counts().getOrDefault(destination, 0L);
   }
 
   @Override
@@ -116,7 +142,7 @@ public final class DestinationJobs implements MessageSource {
   @Override
   public List<FoundMessage> after(Bookmark position) {
     // A damaged job may be for any destination.
-    return none
+    return count() == 0 && !census.damaged
         ? List.of()
         : all.after(position, job -> job.isUnreadable() || targets(job).contains(destination));
   }

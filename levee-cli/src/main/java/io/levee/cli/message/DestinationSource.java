@@ -43,17 +43,22 @@ public final class DestinationSource implements MessageSource {
   private final DestinationInfo info;
   private final Optional<SubscriptionInfo> subscription;
   private final NavigableMap<Position, BranchId> held = new TreeMap<>();
+  private final DestinationJobs.Census census;
   private final long retryCount;
   private final JmsDecoder decoder = JmsDecoder.strict();
 
   /** The whole destination. */
   public DestinationSource(MessageStore store, DestinationInfo info) {
-    this(store, info, Optional.empty());
+    this(store, info, Optional.empty(), new DestinationJobs.Census(store));
   }
 
   DestinationSource(
-      MessageStore store, DestinationInfo info, Optional<SubscriptionInfo> subscription) {
+      MessageStore store,
+      DestinationInfo info,
+      Optional<SubscriptionInfo> subscription,
+      DestinationJobs.Census census) {
     this.store = store;
+    this.census = census;
     this.info = info;
     this.subscription = subscription;
     this.retryCount = store.delays().retryCount(info.destination());
@@ -180,7 +185,7 @@ public final class DestinationSource implements MessageSource {
   public Optional<DestinationJobs> jobs() {
     return isChannel() || subscription.isPresent()
         ? Optional.empty()
-        : DestinationJobs.of(store, info.destination().toString());
+        : census.jobsOf(info.destination().toString());
   }
 
   @Override

@@ -23,12 +23,16 @@ public final class LogSource implements MessageSource {
 
   private static final int PAGE = 500;
 
-  private final MessageStore store;
+  private final DestinationJobs.Census census;
   private final Topic topic;
   private final JmsDecoder decoder = JmsDecoder.strict();
 
   public LogSource(MessageStore store, String topic) {
-    this.store = store;
+    this(store, topic, new DestinationJobs.Census(store));
+  }
+
+  LogSource(MessageStore store, String topic, DestinationJobs.Census census) {
+    this.census = census;
     this.topic = store.topics().get(topic);
   }
 
@@ -70,7 +74,7 @@ public final class LogSource implements MessageSource {
   /** The broker names the log of a topic after that topic. */
   @Override
   public Optional<DestinationJobs> jobs() {
-    return DestinationJobs.of(store, topic.name());
+    return census.jobsOf(topic.name());
   }
 
   public FoundMessage found(StoredTopicMessage stored) {

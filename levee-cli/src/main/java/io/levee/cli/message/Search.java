@@ -92,6 +92,13 @@ public final class Search {
     return Collections.unmodifiableSet(missing);
   }
 
+  /** The IDs that none of the {@code searches}, each of another source, has found. */
+  public static Set<String> missingInAll(List<Search> searches) {
+    Set<String> missing = new LinkedHashSet<>(searches.getFirst().missing);
+    searches.forEach(search -> missing.retainAll(search.missing));
+    return missing;
+  }
+
   /** Ends the pass before the last message, so that no ID can be called missing. */
   public void stop() {
     missing.clear();

@@ -79,6 +79,15 @@ public final class Selection {
     }
   }
 
+  /** Refuses a position for a wildcard, because each source has a message of its own there. */
+  public void validate(CommandSpec spec, Sources.Matches sources) {
+    if (sources.wildcard() && ids.stream().anyMatch(id -> Bookmark.parse(id).isPresent())) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "A position needs one source, not a wildcard. Name the source, or give --id a message ID");
+    }
+  }
+
   /** What to search: {@code source}, and for IDs also its delayed jobs or messages. */
   public List<MessageSource> partsOf(MessageSource source) {
     return Stream.concat(Stream.of(source), source.delayed().filter(any -> !ids.isEmpty()).stream())

@@ -2,6 +2,8 @@ package io.levee.cli.option;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A destination's name as an operator types it: with or without its scheme, and perhaps with
@@ -17,6 +19,7 @@ public final class DestinationPattern {
   public static final String HELP =
       " A wildcard in quotes, such as 'DLQ.>' or 'orders.*.eu', selects all that match.";
 
+  private static final Pattern SCHEME = Pattern.compile("^[a-z]+://");
   private static final String EXACT = "exact:";
   private static final String WILDCARD = "wildcard:";
 
@@ -57,6 +60,14 @@ public final class DestinationPattern {
     return !forced && addresses.stream().anyMatch(exact::matches) ? exact : this;
   }
 
+  /** The names to ask an archive for. With a wildcard there are none, which stands for all. */
+  public static List<String> exactNames(List<String> texts) {
+    List<DestinationPattern> all = texts.stream().map(DestinationPattern::of).toList();
+    return all.stream().anyMatch(DestinationPattern::isWildcard)
+        ? List.of()
+        : all.stream().map(DestinationPattern::name).toList();
+  }
+
   /** Without {@code exact:} or {@code wildcard:}. */
   public String name() {
     return name;
@@ -70,7 +81,7 @@ public final class DestinationPattern {
   public boolean matches(String address) {
     String known = alias(address);
     if (!wildcard) {
-      return alias(name).equals(known) || name.equals(known.substring(schemeOf(known).length()));
+      return alias(name).equals(known) || name.equals(bare(known)) || name.equals(bare(address));
     }
     List<String> actual = partsOf(known);
     boolean open = parts.getLast().equals(">");
@@ -83,6 +94,17 @@ public final class DestinationPattern {
     return same;
   }
 
+  /** Tells that {@link #among} takes this literally, if as a wildcard it would match others. */
+  public Optional<String> literalHint(Collection<String> addresses) {
+    DestinationPattern meant = among(addresses);
+    return addresses.stream()
+        .filter(address -> matches(address) && !meant.matches(address))
+        .findAny()
+        .map(_ ->
+            "A destination has the name %s, so only that is selected. For all that match, write '%s%s'."
+                .formatted(name, WILDCARD, name));
+  }
+
   /** A sentence for the error that nothing has this name, if a shell may have cut it short. */
   public String shellHint() {
     return name.endsWith(".") || name.endsWith("://")
@@ -92,11 +114,15 @@ public final class DestinationPattern {
 
   /** Such as {@code queue://}; empty for a bare name. */
   public static String schemeOf(String address) {
-    return address.substring(0, address.length() - address.replaceFirst("^[a-z]+://", "").length());
+    return address.substring(0, address.length() - bare(address).length());
+  }
+
+  private static String bare(String address) {
+    return SCHEME.matcher(address).replaceFirst("");
   }
 
   private static List<String> partsOf(String address) {
-    return List.of(address.substring(schemeOf(address).length()).split("\\.", -1));
+    return List.of(bare(address).split("\\.", -1));
   }
 
   private static String alias(String address) {

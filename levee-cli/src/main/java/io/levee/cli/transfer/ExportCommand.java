@@ -13,6 +13,7 @@ import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.Search;
 import io.levee.cli.message.Selection;
 import io.levee.cli.option.DestinationNames;
+import io.levee.cli.option.DestinationPattern;
 import io.levee.cli.option.StoreConverter;
 import io.levee.cli.transfer.dump.ExportFilter;
 import io.levee.cli.transfer.dump.JsonExport;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  levee export data/levee all.jsonl",
       "  levee export data/levee orders.jsonl --destination queue://orders",
+      "  levee export data/levee dead.jsonl --destination 'DLQ.>'",
       "  levee export data/levee found.jsonl --contains C-1042",
       "  levee export data/levee --kahadb data/kahadb-new",
       "  levee export /archive lost.jsonl --destination orders --removed --since 4711",
@@ -97,7 +99,8 @@ public final class ExportCommand extends Subcommand {
       names = "--destination",
       paramLabel = "NAME",
       description =
-          "Export only this: queue://, topic://, dlc://, log:// or collection:// and a name, or a bare name. Repeatable.")
+          "Export only this: queue://, topic://, dlc://, log:// or collection:// and a name, or a bare name. Repeatable."
+              + DestinationPattern.HELP)
   private List<String> destinations = new ArrayList<>();
 
   @Option(
@@ -190,7 +193,11 @@ public final class ExportCommand extends Subcommand {
     Optional<Rescue> rescued = CatchUp.rescueUnlessCurrent(place.path(), rescue);
     Inspection inspection =
         archived
-            ? archive.open(place, destinations, selection.times(), output::progressBar)
+            ? archive.open(
+                place,
+                DestinationPattern.exactNames(destinations),
+                selection.times(),
+                output::progressBar)
             : open(place, piped);
     try (inspection;
         ExportSource source = ExportSource.open(inspection, destinations, inDoubt, totals);

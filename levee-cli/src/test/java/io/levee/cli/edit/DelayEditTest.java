@@ -216,7 +216,7 @@ final class DelayEditTest {
   @Test
   void whatChangedSinceItWasSelectedIsReportedAndTheRestIsApplied() throws IOException {
     try (MessageStore store = open()) {
-      MessageSource work = Sources.resolve(store, "work", Optional.empty());
+      MessageSource work = Sources.resolve(store, "work", Optional.empty(), false).all().getFirst();
       List<FoundMessage> selected =
           Stream.of(work.retries(), work.delayed())
               .flatMap(part -> part.orElseThrow().after(Bookmark.START).stream())
@@ -230,17 +230,22 @@ final class DelayEditTest {
       EditRun.Plan plan = new EditRun.Plan();
       selected.forEach(plan.selected()::add);
       selected.forEach(plan.changed()::add);
+      EditReport report = new EditReport("work", false);
       EditRun run =
           new EditRun(
-              store, Action.DELETE, plan, Optional.of(new EditWriter.Offline(store, () -> {})));
+              store,
+              Action.DELETE,
+              plan,
+              Optional.of(new EditWriter.Offline(store, () -> {})),
+              report);
 
       for (FoundMessage message : selected) {
         run.add(message);
       }
 
-      EditReport report = run.finish("work", 0);
-      assertThat(report.changed()).isEqualTo(2);
-      assertThat(report.left().values()).containsExactly(2L);
+      run.finish();
+      assertThat(report.changed).isEqualTo(2);
+      assertThat(report.left.values()).containsExactly(2L);
     }
     assertThat(bodies("work")).containsExactly("retry", "ready", "overdue");
   }

@@ -8,6 +8,7 @@ import io.levee.activemq.schema.MigrationNotes;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.message.JmsMessage;
+import io.levee.cli.option.DestinationPattern;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Address.Kind;
 import io.levee.cli.transfer.format.JmsCodec;
@@ -52,7 +53,7 @@ public final class ExportSource implements AutoCloseable {
   private final Engine engine;
   private final LevelDbMessageStore store;
   private final OfflineStore offline;
-  private final List<String> names;
+  private final List<DestinationPattern> names = new ArrayList<>();
   private final Totals totals;
   private final Optional<SelectedMessages> selection;
   private final Set<Damaged> unreadable = new LinkedHashSet<>();
@@ -60,21 +61,20 @@ public final class ExportSource implements AutoCloseable {
   private ExportSource(
       Engine engine,
       LevelDbMessageStore store,
-      List<String> names,
       Totals totals,
       Optional<SelectedMessages> selection) {
     this.selection = selection;
     this.engine = engine;
     this.store = store;
     this.offline = new OfflineStore(store);
-    this.names = names;
+
     this.totals = totals;
   }
 
   /**
    * Opens the store.
    *
-   * @param names the addresses or bare names to export; empty for everything
+   * @param names the addresses, bare names or wildcards to export; empty for everything
    */
   public static ExportSource open(
       Inspection inspection, List<String> names, AssumedOutcome inDoubt, Totals totals)
@@ -86,7 +86,6 @@ public final class ExportSource implements AutoCloseable {
         new ExportSource(
             engine,
             openOver(new OverlayEngine(engine), engine, inDoubt, totals),
-            selection.isPresent() ? List.of() : names, // a selection holds nothing else
             totals,
             selection);
     try {
@@ -95,7 +94,10 @@ public final class ExportSource implements AutoCloseable {
             place.path()
                 + " holds an incomplete migration. The old store still has every message.");
       }
-      source.requireNamesExist();
+      // A selection by exact names holds nothing else.
+      if (selection.isEmpty() || DestinationPattern.exactNames(names).isEmpty()) {
+        source.resolve(names);
+      }
       source.findSetAside();
       return source;
     } catch (IOException | RuntimeException e) {
@@ -123,25 +125,29 @@ public final class ExportSource implements AutoCloseable {
     }
   }
 
-  private void requireNamesExist() throws IOException {
-    Set<Address> known = new HashSet<>();
-    store.destinations().forEach(info -> known.add(Address.of(info.destination())));
-    store.topics().list().forEach(info -> known.add(new Address(Kind.LOG, info.name())));
-    collections().forEach(info -> known.add(new Address(Kind.COLLECTION, info.name())));
-    List<String> missing = new ArrayList<>(names);
-    missing.removeIf(name -> known.stream().anyMatch(address -> matches(name, address)));
-    if (!missing.isEmpty()) { // a job's destination need not exist yet
+  private void resolve(List<String> texts) throws IOException {
+    Set<String> known = new HashSet<>();
+    destinations().forEach(info -> known.addAll(namesOf(Address.of(info.destination()))));
+    logTopics().forEach(info -> known.addAll(namesOf(new Address(Kind.LOG, info.name()))));
+    collections().forEach(info -> known.addAll(namesOf(new Address(Kind.COLLECTION, info.name()))));
+    List<DestinationPattern> typed = texts.stream().map(DestinationPattern::of).toList();
+    if (typed.stream().anyMatch(name -> known.stream().noneMatch(name::matches))) {
+      // A job's destination need not exist yet.
       forEachJob(
           any -> true,
-          (scheduler, job, message) ->
-              message.ifPresent(jms -> missing.removeIf(name -> matches(name, jms))),
+          (_, _, message) ->
+              message.ifPresent(jms -> jms.destinations().map(JmsNames::of).forEach(known::add)),
           false);
     }
-    if (!missing.isEmpty()) {
-      throw new IOException(
-          "The store has no destination "
-              + missing.get(0)
-              + ". 'levee stats' lists its destinations.");
+    for (DestinationPattern each : typed) {
+      DestinationPattern name = each.among(known);
+      if (known.stream().noneMatch(name::matches)) {
+        throw new IOException(
+            "The store has no destination %s. 'levee stats' lists its destinations.%s"
+                .formatted(name.name(), name.shellHint()));
+      }
+      each.literalHint(known).ifPresent(totals::warn);
+      names.add(name);
     }
   }
 
@@ -216,21 +222,20 @@ public final class ExportSource implements AutoCloseable {
     return job.flatMap(Damaged::item);
   }
 
-  /** A bare name matches every kind, and {@code topic://a} also matches the broker's log of it. */
-  private static boolean matches(String name, Address address) {
-    return name.equals(address.toString())
-        || name.equals(address.name())
-        || (address.kind() == Kind.LOG && address.name().equals("topic://" + name));
+  /** The name {@code topic://a} also stands for the broker's log of that topic. */
+  private static List<String> namesOf(Address address) {
+    return address.kind() == Kind.LOG && address.name().startsWith("topic://")
+        ? List.of(address.toString(), address.name())
+        : List.of(address.toString());
   }
 
-  private static boolean matches(String name, JmsMessage message) {
-    return message
-        .destinations()
-        .anyMatch(each -> name.equals(JmsNames.of(each)) || name.equals(each.getPhysicalName()));
+  /** A bare name matches every kind. */
+  private boolean isNamed(String address) {
+    return names.stream().anyMatch(name -> name.matches(address));
   }
 
   private boolean includes(Address address) {
-    return names.isEmpty() || names.stream().anyMatch(name -> matches(name, address));
+    return names.isEmpty() || namesOf(address).stream().anyMatch(this::isNamed);
   }
 
   /** Whether it comes from an archive, where a JMS topic has messages but no subscriptions. */
@@ -334,7 +339,7 @@ public final class ExportSource implements AutoCloseable {
     return names.isEmpty()
         || codec
             .decodeJob(job.payload())
-            .filter(jms -> names.stream().anyMatch(name -> matches(name, jms)))
+            .filter(jms -> jms.destinations().map(JmsNames::of).anyMatch(this::isNamed))
             .isPresent();
   }
 

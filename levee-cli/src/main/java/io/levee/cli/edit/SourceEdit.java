@@ -1,0 +1,290 @@
+package io.levee.cli.edit;
+
+import io.levee.cli.admin.Inspection;
+import io.levee.cli.admin.OnlineEditor;
+import io.levee.cli.console.ErrorLine;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.ProgressBar;
+import io.levee.cli.message.Bookmark;
+import io.levee.cli.message.DelayFilter;
+import io.levee.cli.message.DestinationJobs;
+import io.levee.cli.message.DestinationSource;
+import io.levee.cli.message.MessageSource;
+import io.levee.cli.message.Search;
+import io.levee.cli.message.Selection;
+import io.levee.engine.EngineException;
+import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.Operation;
+import io.levee.leveldb.edit.Subject;
+import io.levee.leveldb.key.EditMark;
+import io.levee.store.Destination.Kind;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
+import io.levee.store.ProgressListener;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The part of an edit that concerns one source: its plan, its execution and its undo. */
+final class SourceEdit {
+
+  /** What the sources of one edit share. */
+  record Context(
+      EditCommand command,
+      Selection selection,
+      DelayFilter filter,
+      Output output,
+      boolean dryRun) {}
+
+  private final Context context;
+  private final String name;
+  private final EditRun.Plan planned = new EditRun.Plan();
+  private Optional<Subject> shortcut;
+  private Optional<Undo> undo = Optional.empty();
+  private EditReport plan;
+  private EditReport done;
+  private long limit;
+  private Search search;
+  private String searched;
+
+  SourceEdit(Context context, String name) {
+    this.context = context;
+    this.name = name;
+  }
+
+  /** Plans to change at most {@code limit} messages. {@code consumers} finds whom that affects. */
+  EditReport plan(
+      MessageSource source,
+      MessageStore store,
+      Inspection inspection,
+      long limit,
+      Optional<OnlineEditor> consumers,
+      ProgressBar bar)
+      throws IOException {
+    this.limit = limit;
+    search = context.selection().search();
+    shortcut = planShortcut(source, inspection);
+    List<MessageSource> parts = parts(source);
+    ProgressListener progress = (_, count, total) -> bar.progress("Reading " + name, count, total);
+    plan = new EditReport(name, true);
+    Optional<MessageSource> unselected =
+        DelayFilter.delayedOf(source)
+            .filter(delayed -> !(delayed instanceof DestinationJobs jobs) || jobs.isCheap())
+            .filter(
+                delayed -> parts.stream().noneMatch(part -> part.name().equals(delayed.name())));
+    if (unselected.isPresent()) {
+      plan.delayedKept = context.selection().countIn(unselected.get(), progress);
+    }
+    if (shortcut.isPresent()) {
+      long all = parts.stream().mapToLong(MessageSource::count).sum();
+      plan.changed = all + (shortcut.get() instanceof Subject.Whole it ? it.unstored().count() : 0);
+      plan.delayed = all - source.count();
+      plan.retries = source.retries().map(MessageSource::count).orElse(0L);
+    } else {
+      EditRun run =
+          new EditRun(store, action(store, source, parts), planned, Optional.empty(), plan);
+      if (consumers.isPresent()) {
+        run.findConsumers(consumers.get());
+      }
+      select(search, parts, progress, run, plan);
+    }
+    searched =
+        parts.stream()
+            .filter(part -> part.equals(parts.get(0)) || part.count() > 0)
+            .map(MessageSource::name)
+            .collect(Collectors.joining(" or "));
+    if (context.command().destroys() && store.archiveStatus().isPresent()) {
+      undo = Optional.of(new Undo(inspection, address(parts.get(0), source), plan.delayed > 0));
+    }
+    return plan;
+  }
+
+  /** The search of the plan. */
+  Search search() {
+    return search;
+  }
+
+  /** Names what the plan has searched. */
+  String searched() {
+    return searched;
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** Whether {@link #write} has to find the messages again. */
+  boolean needsSource() {
+    return shortcut.isEmpty() && plan.changed > 0;
+  }
+
+  /** Returns the label of its commits. */
+  long begin(MessageStore state, ProgressBar bar) {
+    done = new EditReport(name, false);
+    done.delayedKept = plan.delayedKept;
+    undo = undo.filter(_ -> plan.changed > 0);
+    undo.ifPresent(it -> {
+      it.beginAfter(state.status().commitNumber());
+      // Now, because a killed command prints nothing more.
+      bar.println(
+          PlainText.of(
+              "If this is interrupted, export what it deleted with: " + it.export(it.label)));
+    });
+    return undo.map(it -> it.label).orElse(EditMark.NO_LABEL);
+  }
+
+  /**
+   * {@code source} is null if it was removed meanwhile, and may be unless it {@link #needsSource}.
+   */
+  EditReport write(MessageSource source, MessageStore store, EditWriter writer, ProgressBar bar)
+      throws IOException {
+    long unstored = 0;
+    long dispatched = 0;
+    bar.progress("Editing " + name, 0, 0);
+    if (plan.changed == 0) {
+      done.left.putAll(plan.left);
+    } else if (shortcut.isPresent()) {
+      done.delayed = plan.delayed;
+      done.retries = plan.retries;
+      Edit purge = new Edit(Operation.of(Operation.Action.DELETE, shortcut.get()));
+      try {
+        writer.purge(purge);
+      } finally {
+        done.changed = purge.changed();
+      }
+      unstored = purge.unstored();
+      dispatched = purge.dispatched();
+    } else if (source == null) {
+      done.left.put(Edit.GONE, plan.changed);
+    } else {
+      List<MessageSource> parts = parts(source);
+      Search again = context.selection().search();
+      EditRun run =
+          new EditRun(store, action(store, source, parts), planned, Optional.of(writer), done);
+      select(
+          again,
+          parts,
+          (_, count, total) -> bar.progress("Editing " + name, count, total),
+          run,
+          done);
+      requireFound(
+          again.missing().stream().filter(id -> !search.missing().contains(id)).toList(), searched);
+    }
+    if (undo.isPresent() && done.changed > unstored) {
+      try {
+        undo.get().end(writer.end());
+      } catch (IOException | EngineException e) {
+        context
+            .output()
+            .warn("The edit is complete, but the store no longer answers: " + ErrorLine.of(e));
+      }
+      done.undo = undo.get().steps(done.changed > unstored + dispatched, dispatched, unstored);
+    }
+    return done;
+  }
+
+  /** How many messages were changed durably, also after a failure. */
+  long committed() {
+    return done == null ? 0 : done.changed;
+  }
+
+  /** The steps that undo what was done before a failure. */
+  Optional<Undo.Steps> undoAfterFailure() {
+    return undo.filter(_ -> done != null)
+        .map(it -> done.undo == null ? it.steps(true, 0, 0) : done.undo);
+  }
+
+  static void requireFound(Collection<String> missing, String searched) throws IOException {
+    if (!missing.isEmpty()) {
+      throw new IOException(
+          PlainText.of(
+              "No message %s in %s. Run 'levee browse' to list its messages."
+                  .formatted(String.join(", ", missing), searched)));
+    }
+  }
+
+  private List<MessageSource> parts(MessageSource source) throws IOException {
+    Optional<MessageSource> narrowed = context.filter().narrow(source);
+    return narrowed.isPresent()
+        ? List.of(narrowed.get())
+        : context.command().parts(source, context.selection());
+  }
+
+  private void select(
+      Search pass,
+      List<MessageSource> parts,
+      ProgressListener progress,
+      EditRun run,
+      EditReport report)
+      throws IOException {
+    if (limit == 0) { // earlier sources have used it up
+      pass.stop();
+      return;
+    }
+    pass.forEach(
+        parts,
+        Bookmark.START,
+        progress,
+        message -> {
+          run.add(message);
+          return run.changed() < limit;
+        });
+    run.finish();
+    report.left.putAll(pass.undecided());
+  }
+
+  private Action action(MessageStore store, MessageSource source, List<MessageSource> parts)
+      throws IOException {
+    return parts.get(0) instanceof DestinationJobs jobs
+        ? context.command().cancelling(jobs)
+        : context.command().action(store, source);
+  }
+
+  /** The name under which an archive has the messages of that {@code part} of a source. */
+  private static String address(MessageSource part, MessageSource source) {
+    if (part instanceof DestinationJobs jobs) {
+      return jobs.scheduler().name();
+    }
+    return source instanceof DestinationSource stored
+        ? stored.info().destination().toString()
+        : source.name();
+  }
+
+  /** Empty if the edit must name each message. */
+  private Optional<Subject> planShortcut(MessageSource source, Inspection inspection)
+      throws IOException {
+    Optional<Subject> all =
+        context.filter().narrow(source).isPresent()
+            ? Optional.empty()
+            : context.command().shortcut(source);
+    if (!inspection.isRunning() || !(all.orElse(null) instanceof Subject.Whole whole)) {
+      return all;
+    }
+    DestinationInfo info = ((DestinationSource) source).info();
+    // A broker has to take a topic's messages from each subscription, and no sequence number
+    // tells a new job from a planned one.
+    if (whole.destination().kind() == Kind.TOPIC || info.delayedCount() > 0) {
+      return Optional.empty();
+    }
+    return Optional.of(whole.through(info.lastSequence(), countUnstored(whole, inspection)));
+  }
+
+  private Subject.Unstored countUnstored(Subject.Whole queue, Inspection inspection)
+      throws IOException {
+    Edit count = new Edit(Operation.of(Operation.Action.COUNT, queue));
+    try {
+      if (inspection.isBrokers()) {
+        new OnlineEditor(inspection).apply(List.of(count));
+      }
+    } catch (IOException | EngineException e) {
+      if (!context.dryRun()) {
+        throw e;
+      }
+      context.output().warn("Cannot count the non-persistent messages: " + ErrorLine.of(e));
+    }
+    return count.counted();
+  }
+}
