@@ -18,6 +18,7 @@ import io.levee.cli.edit.DeleteCommand;
 import io.levee.cli.edit.DlqCommand;
 import io.levee.cli.edit.MoveCommand;
 import io.levee.cli.edit.PurgeCommand;
+import io.levee.cli.edit.RemoveCommand;
 import io.levee.cli.edit.RunNowCommand;
 import io.levee.cli.edit.SkipCommand;
 import io.levee.cli.option.DecodedArguments;
@@ -55,6 +56,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       DeleteCommand.class,
       MoveCommand.class,
       PurgeCommand.class,
+ RemoveCommand.class,
       SkipCommand.class,
       RunNowCommand.class,
       DlqCommand.class,

@@ -30,7 +30,6 @@ import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.ProgressListener;
 import io.levee.store.Scrubber;
-import io.levee.store.StoreException;
 import io.levee.store.StoreMetrics;
 import io.levee.store.StoreStatus;
 import io.levee.store.StoreTransaction;
@@ -47,6 +46,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The {@link MessageStore} on LevelDB. Get one from {@link #open(Path, StoreOptions)}. Methods
@@ -55,6 +56,10 @@ import java.util.OptionalLong;
 public final class LevelDbMessageStore implements MessageStore {
 
   final StoreComponents parts;
+
+  /** An operator may not remove these. A work queue is never closed, so each may be in use. */
+  private final Set<Destination> workQueues = ConcurrentHashMap.newKeySet();
+
   private final StoreGateway gateway;
   private final Optional<Path> home;
   private final DamagedRecords damagedRecords;
@@ -71,7 +76,7 @@ public final class LevelDbMessageStore implements MessageStore {
     this.damagedRecords =
         new DamagedRecords(
             this, parts.engine, parts.visible, parts.damaged, () -> parts.gateway.execute(channel));
-    parts.edits.acceptUnlessBrokers(new StoreEditor(this));
+    parts.edits.acceptUnlessBrokers(new StoreEditor(this, workQueues::contains));
   }
 
   /**
@@ -145,7 +150,9 @@ public final class LevelDbMessageStore implements MessageStore {
 
   @Override
   public boolean remove(Destination destination) {
-    return parts.destinations.remove(destination);
+    boolean removed = parts.destinations.remove(destination);
+ workQueues.remove(destination);
+ return removed;
   }
 
   @Override
@@ -260,7 +267,9 @@ public final class LevelDbMessageStore implements MessageStore {
 
   @Override
   public WorkQueue workQueue(Destination queue, WorkQueueOptions options) {
-    return parts.workQueues.open(this, queue, options);
+    WorkQueue opened = parts.workQueues.open(this, queue, options);
+ workQueues.add(queue);
+ return opened;
   }
 
   @Override

@@ -140,6 +140,11 @@ public final class BrokerEditor implements Editor {
         }
       }
       case Subject.Damaged _ -> new SkipEditor(service.getBroker(), stores).apply(edits, client);
+      case Subject.Removal _ -> {
+        for (Edit edit : edits) {
+          new RemovalEditor(service.getBroker(), stores, client).apply(edit);
+        }
+      }
       case Subject.Scheduled job -> {
         client.requireWaiting();
         removeJobs(job.scheduler(), edits, client);

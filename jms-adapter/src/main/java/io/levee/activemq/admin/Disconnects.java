@@ -96,7 +96,7 @@ public final class Disconnects extends BrokerFilter {
         && !consumer.getConsumerInfo().isNetworkSubscription();
   }
 
-  private static String name(Subscription consumer) {
+  static String name(Subscription consumer) {
     ConnectionContext context = consumer.getContext();
     Connection connection = context.getConnection();
     return "%s %s of client %s at %s"

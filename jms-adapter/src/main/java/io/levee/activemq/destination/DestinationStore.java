@@ -19,6 +19,7 @@ import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.PlainText;
 import io.levee.store.Position;
+import io.levee.store.StoreException;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.List;
@@ -75,6 +76,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   private final MessageStoreStatistics statistics = new LiveStatistics(this::figuresIfAny);
   private final AtomicBoolean skipWasLogged = new AtomicBoolean();
   private volatile boolean removed;
+ private volatile boolean refusesWrites;
 
   public DestinationStore(
       ActiveMQDestination destination, DestinationInfo declared, StoreSession session) {
@@ -182,6 +184,11 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   @Override
   public final boolean skipsWrites() {
+    if (refusesWrites) {
+      throw new StoreException(
+          StoreException.Code.UNKNOWN_DESTINATION,
+          "An operator has just removed " + storeDestination() + ". Send the message again.");
+    }
     if (removed && !skipWasLogged.getAndSet(true)) {
       LOG.warn(
           "{} was removed while in use. Its unfinished sends and acknowledgements are left out.",
@@ -206,6 +213,24 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
                 removed = true;
               }
               return null;
+            });
+  }
+
+  /**
+   * Runs a {@code removal} that may decline, and returns its result. After it, a send that was
+   * under way fails, because its producer must not take it for stored.
+   */
+  public final boolean removeWith(Function<io.levee.store.MessageStore, Boolean> removal) throws IOException {
+    return gate()
+        .removalLocks()
+        .removingFromStore(
+            storeDestination(),
+            () -> {
+              if (!removed && read(removal)) {
+                refusesWrites = true;
+                removed = true;
+              }
+              return removed;
             });
   }
 

@@ -4,6 +4,7 @@ import io.levee.cli.console.ErrorLine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.EditCodec;
+import io.levee.leveldb.edit.EditRequests;
 import io.levee.leveldb.edit.UnknownEditOutcomeException;
 import io.levee.leveldb.engine.session.RemoteSession;
 import io.levee.leveldb.key.EditMark;
@@ -53,6 +54,14 @@ public final class OnlineEditor {
         default -> throw new UnknownEditOutcomeException(ErrorLine.of(e));
       }
     }
-    EditCodec.readResult(result, edits);
+    try {
+      EditCodec.readResult(result, edits);
+    } catch (IOException e) {
+      throw e.getMessage().startsWith(EditRequests.MALFORMED)
+          ? new IOException(
+              "The running store does not know this edit. Upgrade it to this command's version, or stop it and run the command again. "
+                  + e.getMessage())
+          : e;
+    }
   }
 }

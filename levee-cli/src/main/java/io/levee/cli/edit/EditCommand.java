@@ -17,7 +17,6 @@ import io.levee.cli.message.Search;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
 import io.levee.cli.option.StoreConverter;
-import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.edit.Editor;
@@ -27,6 +26,7 @@ import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.JobMarks;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import io.levee.store.StoreException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -52,7 +52,7 @@ abstract class EditCommand extends Subcommand {
   static final String EXIT_STATUS =
       "Exit status:%n"
           + "  0  success, even if no message matches%n"
-          + "  1  some messages were left, or it failed after changing some%n"
+          + "  1  something was left, or it failed after changing some messages%n"
           + "  2  invalid command line or selector%n"
           + "  3  failed or cancelled; no message was changed";
 
@@ -115,7 +115,12 @@ abstract class EditCommand extends Subcommand {
   abstract Action action(MessageStore store, MessageSource source) throws IOException;
 
   /** Reads what the action needs from below the store's API, before the edit is planned. */
-  void inspect(Engine engine) {}
+  void inspect(Inspection inspection) throws IOException {}
+
+  /** What to remove once the messages of {@code source} are deleted. */
+  Optional<Subject.Removal> removal(MessageSource source) {
+    return Optional.empty();
+  }
 
   /** Whether a broker may disconnect the consumers that have the messages. */
   boolean takesDispatched() {
@@ -150,7 +155,7 @@ abstract class EditCommand extends Subcommand {
       if (running && !dryRun) {
         new OnlineEditor(inspection).requireAccepting();
       }
-      inspect(inspection.engine());
+      inspect(inspection);
       if (takesDispatched() && running && inspection.isBrokers()) {
         consumerSearch = Optional.of(new OnlineEditor(inspection, EditMark.NO_LABEL, true));
       }
@@ -166,7 +171,7 @@ abstract class EditCommand extends Subcommand {
             "The archive cannot be restored at present, so it may be unable to undo this. 'levee stats' shows why.");
       }
     }
-    if (plan.changed == 0) {
+    if (!plan.hasWork()) {
       plan.dryRun = dryRun;
       plan.matches.forEach(each -> each.dryRun = dryRun);
       return print(plan, false);
@@ -199,6 +204,12 @@ abstract class EditCommand extends Subcommand {
         edits.add(new SourceEdit(context, source.name()));
         reports.add(edits.getLast().plan(source, store, inspection, room, consumerSearch, bar));
         room -= reports.getLast().changed;
+      }
+    }
+    // A subscription is removed from all its topics or from none.
+    for (int i = 0; i < reports.size(); i++) {
+      if (reports.get(i).kept != null && (!matches.wildcard() || edits.get(i).removesSubscription())) {
+        throw new IOException(PlainText.of("Cannot remove %s: %s.".formatted(reports.get(i).source, reports.get(i).kept)));
       }
     }
     SourceEdit.requireFound(
@@ -238,7 +249,7 @@ abstract class EditCommand extends Subcommand {
     } catch (IOException | UncheckedIOException | StoreException | EngineException e) {
       long done = edits.stream().mapToLong(SourceEdit::committed).sum();
       boolean unknown = e instanceof UnknownEditOutcomeException;
-      if (done == 0 && !unknown) {
+      if (done == 0 && !unknown && edits.stream().noneMatch(SourceEdit::hasRemoved)) {
         throw e;
       }
       output.warn(
@@ -294,6 +305,9 @@ abstract class EditCommand extends Subcommand {
         EditWriter writer = writers.apply(edit.begin(store, bar));
         reports.add(edit.write(sources.get(edit.name()), store, writer, bar));
       }
+      for (SourceEdit edit : edits) {
+        edit.remove(writers.apply(EditMark.NO_LABEL));
+      }
     }
     return total(reports);
   }
@@ -323,6 +337,6 @@ abstract class EditCommand extends Subcommand {
 
   private int print(EditReport report, boolean isFinal) {
     output.print(report, out -> print(report, isFinal, out));
-    return report.left.isEmpty() ? Exit.DONE : Exit.BAD;
+    return report.isComplete() ? Exit.DONE : Exit.BAD;
   }
 }

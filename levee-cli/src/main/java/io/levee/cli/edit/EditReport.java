@@ -1,6 +1,7 @@
 package io.levee.cli.edit;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Plural;
 import io.levee.store.PlainText;
@@ -50,6 +51,17 @@ final class EditReport {
   /** How many delayed ones match, but were not selected without {@code --delayed}. */
   long delayedKept;
 
+  /** Whether the source itself was removed; null unless that was asked for. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  Boolean removed;
+
+  /** Why it was not. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  String kept;
+
+  /** Whether a broker creates the removed source again when it is named. */
+  @JsonIgnore boolean recreated;
+
   /** Null unless an archive can undo the edit. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   Undo.Steps undo;
@@ -71,17 +83,34 @@ final class EditReport {
       total.delayed += each.delayed;
       total.retries += each.retries;
       total.delayedKept += each.delayedKept;
-      total.created.addAll(each.created);
+      total.recreated |= each.recreated;
+ total.created.addAll(each.created);
       each.targets.forEach((target, count) -> total.targets.merge(target, count, Long::sum));
       each.left.forEach((reason, count) -> total.left.merge(reason, count, Long::sum));
     }
     return total;
   }
 
+  boolean hasWork() {
+    return changed > 0 || Boolean.TRUE.equals(removed) || matches.stream().anyMatch(EditReport::hasWork);
+  }
+
+  boolean isComplete() {
+    return left.isEmpty() && kept == null && matches.stream().allMatch(EditReport::isComplete);
+  }
+
   void print(Verb verb, PrintWriter out) {
+    printChanges(verb, out);
+    if (recreated) {
+      out.println(
+          "The broker creates a queue again if a client uses its name, or <destinations> in activemq.xml lists it.");
+    }
+  }
+
+  private void printChanges(Verb verb, PrintWriter out) {
     String action = dryRun ? "Would " + verb.infinitive() : verb.past();
     if (!matches.isEmpty()) {
-      matches.forEach(each -> each.print(verb, out));
+      matches.forEach(each -> each.printChanges(verb, out));
       line(
           out,
           "%s %s in all, %s %s of %s."
@@ -130,11 +159,15 @@ final class EditReport {
             out,
             "%s %s: %s."
                 .formatted(dryRun ? "Would leave" : "Left", Plural.of(count, "message"), reason)));
+    if (kept != null) {
+      line(out, "%s %s: %s.".formatted(dryRun ? "Would keep" : "Kept", source, kept));
+    } else if (removed != null) {
+      line(out, (dryRun ? "Would remove " : "Removed ") + source + ".");
+    }
     if (delayedKept > 0) {
       line(
           out,
-          "%s %s. To select delayed ones, run the command with --delayed."
-              .formatted(
+          (removed == null ? "%s %s. To select delayed ones, run the command with --delayed." : "%s %s. The first that is due creates the queue again. To cancel them, run 'levee purge' with --delayed.").formatted(
                   dryRun ? "Would keep" : "Kept", Plural.of(delayedKept, "delayed message")));
     }
     if (undo != null) {

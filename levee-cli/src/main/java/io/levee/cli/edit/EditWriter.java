@@ -1,6 +1,7 @@
 package io.levee.cli.edit;
 
 import io.levee.activemq.schema.JobEntry;
+import io.levee.activemq.schema.NoLocalNote;
 import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.message.FoundMessage;
@@ -26,8 +27,8 @@ sealed interface EditWriter {
   /** Commits the changes, and records each outcome in its key. */
   void write(Map<Edit, Change> batch) throws IOException;
 
-  /** Deletes all messages of a source in one step. */
-  void purge(Edit edit) throws IOException;
+  /** Applies an edit of a whole source, such as a purge in one step. */
+  void apply(Edit edit) throws IOException;
 
   /** Ends the edit of one source, and returns its last commit. */
   Owner end() throws IOException;
@@ -62,8 +63,11 @@ sealed interface EditWriter {
     }
 
     @Override
-    public void purge(Edit edit) throws IOException {
+    public void apply(Edit edit) throws IOException {
       new StoreEditor(store).apply(List.of(edit), client);
+      if (edit.changed() > 0 && edit.subject() instanceof Subject.Removal removal) {
+        removal.subscription().ifPresent(name -> NoLocalNote.delete(store, name));
+      }
     }
 
     @Override
@@ -94,7 +98,7 @@ sealed interface EditWriter {
     }
 
     @Override
-    public void purge(Edit edit) throws IOException {
+    public void apply(Edit edit) throws IOException {
       owner.apply(List.of(edit));
     }
 

@@ -1,15 +1,9 @@
 package io.levee.cli.edit;
 
-import io.levee.cli.message.DestinationSource;
-import io.levee.cli.message.MessageSource;
-import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
-import io.levee.leveldb.edit.Subject;
 import io.levee.store.MessageStore;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,7 +21,7 @@ import picocli.CommandLine.Parameters;
       "",
       EditCommand.EXIT_STATUS
     })
-public final class PurgeCommand extends EditCommand {
+public final class PurgeCommand extends WholeSourceCommand {
 
   @Parameters(paramLabel = "SOURCE", index = "1", description = Sources.HELP)
   private String sourceName;
@@ -35,37 +29,8 @@ public final class PurgeCommand extends EditCommand {
   @Option(names = "--subscription", paramLabel = "NAME", description = SUBSCRIPTION_HELP)
   private Optional<String> subscription = Optional.empty();
 
-  PurgeCommand() {
-    super(Verb.DELETE);
-  }
-
-  @Override
-  Selection selection() {
-    return new Selection();
-  }
-
   @Override
   Sources.Matches sources(MessageStore store) throws IOException {
     return resolve(store, sourceName, subscription);
-  }
-
-  @Override
-  Optional<Subject> shortcut(MessageSource source) {
-    return source.whole();
-  }
-
-  /**
-   * A queue loses its delayed jobs. A log topic keeps its delayed messages, as at its retention.
-   */
-  @Override
-  List<MessageSource> parts(MessageSource source, Selection selection) {
-    Optional<MessageSource> jobs =
-        source.delayed().filter(any -> source instanceof DestinationSource);
-    return Stream.concat(Stream.of(source), jobs.stream()).toList();
-  }
-
-  @Override
-  Action action(MessageStore store, MessageSource source) {
-    return Action.DELETE;
   }
 }

@@ -17,6 +17,7 @@ import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
 import io.levee.leveldb.key.EditMark;
+import io.levee.store.BranchInfo;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
@@ -42,7 +43,8 @@ final class SourceEdit {
   private final Context context;
   private final String name;
   private final EditRun.Plan planned = new EditRun.Plan();
-  private Optional<Subject> shortcut;
+  private Optional<Subject> shortcut = Optional.empty();
+ private Optional<Subject.Removal> removal;
   private Optional<Undo> undo = Optional.empty();
   private EditReport plan;
   private EditReport done;
@@ -66,13 +68,23 @@ final class SourceEdit {
       throws IOException {
     this.limit = limit;
     search = context.selection().search();
+    plan = new EditReport(name, true);
+    removal = context.command().removal(source);
+    if (removal.isPresent()) {
+      plan.kept = whyKeep(removal.get(), store, inspection).orElse(null);
+      plan.removed = plan.kept == null;
+      if (!plan.removed) {
+        return plan;
+      }
+      plan.recreated = inspection.isBrokers() && !removesSubscription();
+    }
     shortcut = planShortcut(source, inspection);
     List<MessageSource> parts = parts(source);
     ProgressListener progress = (_, count, total) -> bar.progress("Reading " + name, count, total);
-    plan = new EditReport(name, true);
+    
     Optional<MessageSource> unselected =
         DelayFilter.delayedOf(source)
-            .filter(delayed -> !(delayed instanceof DestinationJobs jobs) || jobs.isCheap())
+            .filter(delayed -> !(delayed instanceof DestinationJobs jobs) || removal.isPresent() || jobs.isCheap())
             .filter(
                 delayed -> parts.stream().noneMatch(part -> part.name().equals(delayed.name())));
     if (unselected.isPresent()) {
@@ -100,6 +112,50 @@ final class SourceEdit {
       undo = Optional.of(new Undo(inspection, address(parts.get(0), source), plan.delayed > 0));
     }
     return plan;
+  }
+
+  private static Optional<String> whyKeep(Subject.Removal removal, MessageStore store, Inspection inspection)
+      throws IOException {
+    Optional<BranchInfo> branch =
+        removal.subscription().isPresent()
+            ? store.dtx().needing(removal.destination(), removal.subscription().get())
+            : store.dtx().needing(removal.destination());
+    if (branch.isPresent()) {
+      return Optional.of(
+          "the in-doubt XA branch %s uses it; let its transaction manager end it, or use 'levee xa commit' or 'levee xa rollback'"
+              .formatted(branch.get().id()));
+    }
+    return inspection.isRunning()
+        ? consumer(removal, new EditWriter.Online(new OnlineEditor(inspection)))
+        : Optional.empty();
+  }
+
+  private static Optional<String> consumer(Subject.Removal removal, EditWriter owner) throws IOException {
+    Edit question = new Edit(Operation.of(Operation.Action.FIND_CONSUMERS, removal));
+    owner.apply(question);
+    return question.reasonLeft();
+  }
+
+  boolean removesSubscription() {
+    return removal.flatMap(Subject.Removal::subscription).isPresent();
+  }
+
+  /** Call after all sources are written, because a subscription must be empty in each topic. */
+  void remove(EditWriter writer) throws IOException {
+    if (removal.isPresent() && done.kept == null) {
+      Edit edit = new Edit(Operation.of(Operation.Action.DELETE, removal.get()));
+      writer.apply(edit);
+      done.removed = edit.changed() > 0;
+      done.kept = edit.reasonLeft().orElse(null);
+      done.recreated = plan.recreated && done.removed;
+      if (done.removed && done.undo != null && removesSubscription()) {
+        done.undo.notes().addFirst("The import needs the subscription, so first let its client subscribe again.");
+      }
+    }
+  }
+
+  boolean hasRemoved() {
+    return done != null && Boolean.TRUE.equals(done.removed);
   }
 
   /** The search of the plan. */
@@ -144,14 +200,18 @@ final class SourceEdit {
     long unstored = 0;
     long dispatched = 0;
     bar.progress("Editing " + name, 0, 0);
-    if (plan.changed == 0) {
+    if (removal.isPresent()) { // a consumer may have come while the operator read the plan
+      done.removed = false;
+      done.kept = plan.removed ? consumer(removal.get(), writer).orElse(null) : plan.kept;
+    }
+    if (plan.changed == 0 || done.kept != null) {
       done.left.putAll(plan.left);
     } else if (shortcut.isPresent()) {
       done.delayed = plan.delayed;
       done.retries = plan.retries;
       Edit purge = new Edit(Operation.of(Operation.Action.DELETE, shortcut.get()));
       try {
-        writer.purge(purge);
+        writer.apply(purge);
       } finally {
         done.changed = purge.changed();
       }

@@ -1,9 +1,9 @@
 package io.levee.cli.edit;
 
+import io.levee.cli.admin.Inspection;
 import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
-import io.levee.engine.Engine;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;
@@ -41,8 +41,8 @@ abstract class TransferCommand extends EditCommand {
   }
 
   @Override
-  final void inspect(Engine engine) {
-    lanes = LanePolicy.read(engine, Optional.ofNullable(prioritized));
+  final void inspect(Inspection inspection) {
+ lanes = LanePolicy.read(inspection.engine(), Optional.ofNullable(prioritized));
   }
 
   final Mover mover(MessageStore store, MessageSource source) throws IOException {

@@ -96,7 +96,11 @@ public sealed interface Intent {
   record AddPriorityLanes(Destination queue) implements Intent {}
 
   /** Remove a destination. */
-  record Remove(Destination destination) implements Intent {}
+  record Remove(Destination destination, boolean onlyIfEmpty) implements Intent {
+    public Remove(Destination destination) {
+      this(destination, false);
+    }
+  }
 
   /**
    * Drop all messages of a destination; {@code counted} receives how many there were. With a {@code

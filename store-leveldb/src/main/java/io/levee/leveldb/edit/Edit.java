@@ -11,6 +11,11 @@ public final class Edit {
   /** The reason for a subject that was consumed, removed or due before its operation. */
   public static final String GONE = "removed or no longer waiting when the edit was applied";
 
+  /** The reason for a {@link Subject.Removal} that is not empty. */
+  public static final String NOT_EMPTY =
+      "it has messages that came after the plan or had to stay; run the command again to see them,"
+          + " or add --discard-new if they keep coming";
+
   private final Operation operation;
   private final Set<String> disconnected = new LinkedHashSet<>();
   private long changed;

@@ -30,7 +30,8 @@ import java.util.Optional;
  * </pre>
  *
  * <p>A text is its length, a u32, and UTF-8. An optional field starts with 1, or is only 0. There
- * is no version, because a session admits only a client with the store's own protocol.
+ * is no version, because a session admits only a client with the store's own protocol. An older
+ * store reads a request whole before it applies any of it, and so refuses a new action or subject.
  */
 public final class EditCodec {
 
@@ -198,6 +199,12 @@ public final class EditCodec {
         out.writeLong(log.createdAtMillis());
         out.writeLong(log.lastPosition());
       }
+      case Subject.Removal removal -> {
+        out.writeByte('X');
+        write(out, removal.destination());
+        write(out, removal.subscription());
+        out.writeBoolean(removal.withMessages());
+      }
       case Subject.Damaged damaged -> {
         out.writeByte('D');
         write(out, damaged.key().toArray());
@@ -220,7 +227,8 @@ public final class EditCodec {
       case 'S' -> new Subject.Scheduled(text(in), text(in), in.readLong(), in.readLong());
       case 'P' -> new Subject.Whole(destination(in), in.readInt(), in.readLong(), unstored(in));
       case 'T' -> new Subject.Log(text(in), in.readLong(), in.readLong());
-      case 'D' -> new Subject.Damaged(Bytes.wrap(bytes(in)));
+      case 'X' -> new Subject.Removal(destination(in), optional(in), in.readBoolean());
+ case 'D' -> new Subject.Damaged(Bytes.wrap(bytes(in)));
       case 'B' -> new Subject.Branch(BranchId.parse(text(in)));
       default -> throw new IOException("a subject has the unknown kind " + tag);
     };

@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
 /** Answers the requests of other processes with an {@link Editor}, and logs what they change. */
 public final class EditRequests {
 
+  /** How the error for an unreadable request begins, also in older versions. */
+  public static final String MALFORMED = "The store has refused a malformed edit";
+
   private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
 
   private static final int MAX_DETAIL_CHARS = 200;
@@ -42,8 +45,7 @@ public final class EditRequests {
       String detail = Objects.requireNonNullElse(e.getMessage(), "it is cut short");
       return failure(
           List.of(),
-          "The store has refused a malformed edit and changed nothing: %s."
-              .formatted(detail.substring(0, Math.min(detail.length(), MAX_DETAIL_CHARS))),
+          "%s and changed nothing: %s.".formatted(MALFORMED, detail.substring(0, Math.min(detail.length(), MAX_DETAIL_CHARS))),
           false);
     }
     List<Edit> edits = request.edits();
@@ -119,9 +121,11 @@ public final class EditRequests {
     String verb =
         switch (operation.action()) {
           case DELETE ->
-              subject instanceof Subject.Whole || subject instanceof Subject.Log
-                  ? "purge"
-                  : "delete from";
+              switch (subject) {
+                case Subject.Whole _, Subject.Log _ -> "purge";
+                case Subject.Removal _ -> "remove";
+                default -> "delete from";
+              };
           case MOVE -> "move from";
           case RUN_NOW -> "run now in";
           case COMMIT -> "commit";

@@ -21,7 +21,10 @@ public record Operation(Action action, Subject subject, Optional<Destination> ta
     FORGET,
     /** Changes nothing, and finds the {@link Edit#counted} messages. */
     COUNT,
-    /** Changes nothing, and finds whom a move or deletion would {@linkplain Edit#disconnect}. */
+    /**
+     * Changes nothing. It finds whom a move or deletion would {@linkplain Edit#disconnect}, or the
+     * consumer that prevents a removal.
+     */
     FIND_CONSUMERS;
 
     boolean onlyReads() {
@@ -39,7 +42,7 @@ public record Operation(Action action, Subject subject, Optional<Destination> ta
         case RUN_NOW ->
             List.of(Subject.Job.class, Subject.Retry.class, Subject.Append.class)
                 .contains(subject.getClass());
-        case FIND_CONSUMERS -> subject instanceof Subject.Stored;
+        case FIND_CONSUMERS -> subject instanceof Subject.Stored || subject instanceof Subject.Removal;
         case COUNT -> subject instanceof Subject.Whole;
         case COMMIT, ROLLBACK, FORGET -> subject instanceof Subject.Branch;
       };

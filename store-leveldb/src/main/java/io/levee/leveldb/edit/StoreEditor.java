@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /** Edits a store directly, as its application could. */
 public final class StoreEditor implements Editor {
@@ -29,9 +30,16 @@ public final class StoreEditor implements Editor {
   private static final String REASON = "moved by an operator";
 
   private final MessageStore store;
+  private final Predicate<Destination> hasWorkers;
 
   public StoreEditor(MessageStore store) {
+    this(store, _ -> false);
+  }
+
+  /** {@code hasWorkers} tells the queues that the application receives from. */
+  public StoreEditor(MessageStore store, Predicate<Destination> hasWorkers) {
     this.store = store;
+    this.hasWorkers = hasWorkers;
   }
 
   /** Changes all single messages and jobs in one transaction. */
@@ -40,10 +48,20 @@ public final class StoreEditor implements Editor {
     StoreTransaction transaction = client.labelled(store.begin());
     Map<Integer, Edit> byOutcome = new LinkedHashMap<>();
     for (Edit edit : edits) {
-      if (edit.operation().action().onlyReads()) {
-        continue; // a store has neither unstored messages nor connections
-      }
       switch (edit.subject()) {
+        case Subject.Removal it when hasWorkers.test(it.destination()) ->
+            edit.leave("the application has opened it as a work queue; stop the application, or restart it without that queue's workers");
+        case Subject _ when edit.operation().action().onlyReads() -> {
+          // a store has neither unstored messages nor connections
+        }
+        case Subject.Removal removal -> {
+          client.requireWaiting();
+          if (remove(removal)) {
+            edit.count(1);
+          } else {
+            edit.leave(Edit.NOT_EMPTY);
+          }
+        }
         case Subject.Whole whole -> purge(whole, edit, client);
         case Subject.Log log -> {
           client.requireWaiting();
@@ -68,6 +86,34 @@ public final class StoreEditor implements Editor {
       List<Receipt.Outcome> outcomes = transaction.commit().outcomes();
       byOutcome.forEach((index, edit) -> record(edit, outcomes.get(index)));
     }
+  }
+
+  /** Returns whether it is gone. Otherwise it has messages that must stay. */
+  public boolean remove(Subject.Removal removal) {
+    Destination destination = removal.destination();
+    if (removal.subscription().isEmpty()) {
+      BufferedTransaction transaction = (BufferedTransaction) store.begin();
+      transaction.removeDestination(destination, !removal.withMessages());
+      return transaction.commit().appliedCount() > 0 || store.find(destination).isEmpty();
+    }
+    if (mustKeep(removal)) {
+      return false;
+    }
+    store.subscriptions().unsubscribe(destination, removal.subscription().get());
+    return true;
+  }
+
+  /**
+   * Whether a subscription has messages that its removal may not take. No lock is needed: it misses
+   * what is published after this check, as it would after the removal.
+   */
+  public boolean mustKeep(Subject.Removal removal) {
+    return !removal.withMessages()
+        && store
+            .subscriptions()
+            .find(removal.destination(), removal.subscription().orElseThrow())
+            .filter(it -> it.pendingCount() > 0)
+            .isPresent();
   }
 
   /** Takes one commit, unless the destination has messages or jobs that must stay. */

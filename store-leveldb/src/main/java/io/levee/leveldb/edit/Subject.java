@@ -98,6 +98,19 @@ public sealed interface Subject {
     public static final Unstored NONE = new Unstored(0, 0);
   }
 
+  /**
+   * A queue itself, or a durable subscription of a topic. Deleting it removes it.
+   *
+   * @param withMessages whether it is removed although it has messages
+   */
+  record Removal(Destination destination, Optional<Bytes> subscription, boolean withMessages)
+      implements Subject {
+    @Override
+    public String location() {
+      return subscription.map(name -> "subscription " + name.toUtf8() + " of ").orElse("") + destination;
+    }
+  }
+
   /** The retained messages of a log topic, through a position. */
   record Log(String topic, long createdAtMillis, long lastPosition) implements Subject {
     @Override

@@ -99,7 +99,7 @@ final class DestinationPlanner {
 
   static void remove(Intent.Remove intent, Draft draft) {
     Optional<DestinationImage> existing = draft.image().destination(intent.destination());
-    if (existing.isEmpty()) {
+    if (existing.isEmpty() || (intent.onlyIfEmpty() && size(existing.get()) > 0)) {
       draft.outcome(Status.ABSENT, null);
       return;
     }
@@ -143,8 +143,12 @@ final class DestinationPlanner {
       return;
     }
     requireNoBranch(destination, draft);
-    intent.counted().accept(destination.toRecord().count() + destination.schedule().jobs());
+    intent.counted().accept(size(destination));
     draft.add(new DestinationPurged(destination.id()));
     draft.outcome(Status.APPLIED, null);
+  }
+
+  private static long size(DestinationImage destination) {
+    return destination.toRecord().count() + destination.schedule().jobs();
   }
 }

@@ -432,6 +432,11 @@ public final class BufferedTransaction implements StoreTransaction {
     add(new Intent.Purge(destination, lastSequence, counted));
   }
 
+  /** Adds an {@link Intent.Remove}. It must be the only operation. */
+  public void removeDestination(Destination destination, boolean onlyIfEmpty) {
+    add(new Intent.Remove(destination, onlyIfEmpty));
+  }
+
   /** Ends the transaction and returns its intents, for {@code owner} to prepare as an XA branch. */
   public List<Intent> endForPrepare(StoreGateway owner) {
     if (owner != gateway) {

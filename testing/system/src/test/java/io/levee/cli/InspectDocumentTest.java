@@ -36,7 +36,7 @@ final class InspectDocumentTest {
   private static final String FIELDS = "levee-cli/json-output.md";
   private static final List<String> PAGES =
       List.of("docs/operate/inspect.md", FIELDS, "docs/operate/edit.md", "docs/operate/xa.md");
-  private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
+  private static final Pattern WORD = Pattern.compile("([\"'])(.*?)\\1|(\\S+)");
 
   @TempDir private Path data;
 
@@ -74,7 +74,7 @@ final class InspectDocumentTest {
     return WORD.matcher(line)
         .results()
         .skip(1)
-        .map(word -> word.group(1) != null ? word.group(1) : word.group(2))
+        .map(word -> word.group(2) != null ? word.group(2) : word.group(3))
         .map(word -> word.startsWith("data/") ? data.resolve(word.substring(5)) : word)
         .toArray();
   }
