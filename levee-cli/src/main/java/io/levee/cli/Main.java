@@ -56,7 +56,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       DeleteCommand.class,
       MoveCommand.class,
       PurgeCommand.class,
- RemoveCommand.class,
+      RemoveCommand.class,
       SkipCommand.class,
       RunNowCommand.class,
       DlqCommand.class,

@@ -151,8 +151,8 @@ public final class LevelDbMessageStore implements MessageStore {
   @Override
   public boolean remove(Destination destination) {
     boolean removed = parts.destinations.remove(destination);
- workQueues.remove(destination);
- return removed;
+    workQueues.remove(destination);
+    return removed;
   }
 
   @Override
@@ -268,8 +268,8 @@ public final class LevelDbMessageStore implements MessageStore {
   @Override
   public WorkQueue workQueue(Destination queue, WorkQueueOptions options) {
     WorkQueue opened = parts.workQueues.open(this, queue, options);
- workQueues.add(queue);
- return opened;
+    workQueues.add(queue);
+    return opened;
   }
 
   @Override

@@ -43,6 +43,10 @@ final class QueueBatch {
   static final class Item {
     final Message message;
     final Optional<ActiveMQDestination> target;
+
+    /** What the target gets a copy of. It differs from the message for a correction. */
+    Message content;
+
     Outcome outcome = Outcome.UNTRIED;
     String reason;
     Exception refusal;
@@ -52,6 +56,7 @@ final class QueueBatch {
 
     Item(Message message, Optional<ActiveMQDestination> target) {
       this.message = message;
+      this.content = message;
       this.target = target;
     }
   }
@@ -119,7 +124,7 @@ final class QueueBatch {
     List<Item> sent = new ArrayList<>();
     for (Item item : items) {
       try {
-        if (item.target.isPresent() && item.message.isExpired()) {
+        if (item.target.isPresent() && item.content.isExpired()) {
           item.outcome = Outcome.EXPIRED;
           continue;
         }
@@ -145,7 +150,7 @@ final class QueueBatch {
     ActiveMQDestination target = item.target.orElseThrow();
     return route == Route.COPY
         ? transaction.sendCopy(item.message, target)
-        : transaction.resend(item.message, target);
+        : transaction.resend(item.content, target);
   }
 
   void requireRoom(Collection<Item> items) throws IOException {

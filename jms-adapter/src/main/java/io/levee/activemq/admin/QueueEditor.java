@@ -77,7 +77,9 @@ final class QueueEditor {
     } else if (target.filter(this::isUnfit).isPresent()) {
       edit.leave(target.get() + " cannot take it now");
     } else {
-      items.put(new Item(message.get(), target.map(BrokerEditor::name)), edit);
+      Item item = new Item(message.get(), target.map(BrokerEditor::name));
+      item.content = Corrections.apply(edit, item.message);
+      items.put(item, edit);
     }
   }
 
@@ -90,7 +92,7 @@ final class QueueEditor {
   private List<Subscription> consumers(Collection<Item> items) {
     QueueClaims claims = new QueueClaims(queue, store);
     return items.stream()
-        .filter(item -> item.target.isEmpty() || !item.message.isExpired())
+        .filter(item -> item.target.isEmpty() || !item.content.isExpired())
         .flatMap(item -> claims.consumer(item.message).stream())
         .distinct()
         .toList();

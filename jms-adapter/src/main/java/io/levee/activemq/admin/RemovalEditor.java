@@ -33,10 +33,13 @@ record RemovalEditor(Broker broker, BrokerStores stores, Editor.Client client) {
     Subject.Removal removal = (Subject.Removal) edit.subject();
     RegionBroker regions = (RegionBroker) broker.getAdaptor(RegionBroker.class);
     Optional<DurableTopicSubscription> durable =
-        removal.subscription().flatMap(name ->
-            ((TopicRegion) regions.getTopicRegion()).getDurableSubscriptions().values().stream()
-                .filter(it -> JmsSubscriptions.name(it.getSubscriptionKey()).equals(name))
-                .findAny());
+        removal
+            .subscription()
+            .flatMap(name ->
+                ((TopicRegion) regions.getTopicRegion())
+                    .getDurableSubscriptions().values().stream()
+                        .filter(it -> JmsSubscriptions.name(it.getSubscriptionKey()).equals(name))
+                        .findAny());
     if (durable.isPresent()) {
       remove(durable.get(), removal, edit);
     } else if (BrokerEditor.region(broker, removal.destination()) instanceof Queue queue
@@ -56,7 +59,8 @@ record RemovalEditor(Broker broker, BrokerStores stores, Editor.Client client) {
       client.requireWaiting();
       // The store goes first, because the broker purges what has arrived, and cannot turn back.
       if (removal.withMessages()
-          || (!hasUnstored(queue) && store.removeWith(open -> new StoreEditor(open).remove(removal)))) {
+          || (!hasUnstored(queue)
+              && store.removeWith(open -> new StoreEditor(open).remove(removal)))) {
         broker.removeDestination(
             BrokerSupport.getConnectionContext(broker), queue.getActiveMQDestination(), FORCED);
         edit.count(1);
@@ -94,11 +98,13 @@ record RemovalEditor(Broker broker, BrokerStores stores, Editor.Client client) {
 
   /** The broker removes a subscription from all its topics. */
   private boolean mustKeepInAnyTopic(Subject.Removal removal) throws IOException {
-    return stores.gate().call(store ->
-        store.destinations().stream()
-            .map(DestinationInfo::destination)
-            .filter(it -> it.kind() == Destination.Kind.TOPIC)
-            .map(it -> new Subject.Removal(it, removal.subscription(), removal.withMessages()))
-            .anyMatch(new StoreEditor(store)::mustKeep));
+    return stores
+        .gate()
+        .call(store ->
+            store.destinations().stream()
+                .map(DestinationInfo::destination)
+                .filter(it -> it.kind() == Destination.Kind.TOPIC)
+                .map(it -> new Subject.Removal(it, removal.subscription(), removal.withMessages()))
+                .anyMatch(new StoreEditor(store)::mustKeep));
   }
 }

@@ -210,7 +210,8 @@ final class TopicEditor {
       return Optional.empty();
     }
     Optional<StoredMessage> stored = store.read(open -> open.read(stored(edit).position()));
-    Message message = stored.isPresent() ? store.toJms(stored.get()).orElse(null) : null;
+    Message original = stored.isPresent() ? store.toJms(stored.get()).orElse(null) : null;
+    Message message = original == null ? null : Corrections.apply(edit, original);
     if (message == null || message.isExpired()) {
       return Optional.of(message == null ? Edit.GONE : QueueEditor.EXPIRED);
     }

@@ -76,7 +76,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   private final MessageStoreStatistics statistics = new LiveStatistics(this::figuresIfAny);
   private final AtomicBoolean skipWasLogged = new AtomicBoolean();
   private volatile boolean removed;
- private volatile boolean refusesWrites;
+  private volatile boolean refusesWrites;
 
   public DestinationStore(
       ActiveMQDestination destination, DestinationInfo declared, StoreSession session) {
@@ -220,7 +220,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
    * Runs a {@code removal} that may decline, and returns its result. After it, a send that was
    * under way fails, because its producer must not take it for stored.
    */
-  public final boolean removeWith(Function<io.levee.store.MessageStore, Boolean> removal) throws IOException {
+  public final boolean removeWith(Function<io.levee.store.MessageStore, Boolean> removal)
+      throws IOException {
     return gate()
         .removalLocks()
         .removingFromStore(

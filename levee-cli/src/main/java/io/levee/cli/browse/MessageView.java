@@ -100,7 +100,7 @@ record MessageView(
     return value instanceof Number || value instanceof Boolean ? value : value.toString();
   }
 
-  private static Map<String, Object> properties(Message message) {
+  static Map<String, Object> properties(Message message) {
     ByteSequence stored = message.getMarshalledProperties();
     try {
       return stored == null ? Map.of() : PrintableValues.whole(OpenWireValues.open(stored));

@@ -1,5 +1,6 @@
 package io.levee.cli.edit;
 
+import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
@@ -34,6 +35,7 @@ public final class DeleteCommand extends EditCommand {
   private Optional<String> subscription = Optional.empty();
 
   @Mixin private Selection selection;
+  @Mixin final DelayFilter delays = filter;
 
   @Option(names = "--dispatched", description = DISPATCHED_HELP)
   private boolean dispatched;

@@ -82,7 +82,8 @@ abstract class EditCommand extends Subcommand {
 
   @Mixin private OnlineOption online;
 
-  @Mixin private DelayFilter filter;
+  /** A command that has its options declares it as a mixin. */
+  final DelayFilter filter = new DelayFilter();
 
   private final Verb verb;
   private Optional<OnlineEditor> consumerSearch = Optional.empty();
@@ -116,6 +117,9 @@ abstract class EditCommand extends Subcommand {
 
   /** Reads what the action needs from below the store's API, before the edit is planned. */
   void inspect(Inspection inspection) throws IOException {}
+
+  /** Completes or refuses the plan of a source, after {@code earlier} changes in other sources. */
+  void review(EditReport plan, long earlier) throws IOException {}
 
   /** What to remove once the messages of {@code source} are deleted. */
   Optional<Subject.Removal> removal(MessageSource source) {
@@ -197,19 +201,25 @@ abstract class EditCommand extends Subcommand {
       }
     }
     SourceEdit.Context context = new SourceEdit.Context(this, selection, filter, output, dryRun);
-    long room = selection.limit().map(Integer::longValue).orElse(Long.MAX_VALUE);
+    long planned = 0;
+    long limit = selection.limit().map(Integer::longValue).orElse(Long.MAX_VALUE);
     List<EditReport> reports = new ArrayList<>();
     try (ProgressBar bar = output.progressBar()) {
       for (MessageSource source : matches.all()) {
         edits.add(new SourceEdit(context, source.name()));
-        reports.add(edits.getLast().plan(source, store, inspection, room, consumerSearch, bar));
-        room -= reports.getLast().changed;
+        reports.add(
+            edits.getLast().plan(source, store, inspection, limit - planned, consumerSearch, bar));
+        review(reports.getLast(), planned);
+        planned += reports.getLast().changed;
       }
     }
     // A subscription is removed from all its topics or from none.
     for (int i = 0; i < reports.size(); i++) {
-      if (reports.get(i).kept != null && (!matches.wildcard() || edits.get(i).removesSubscription())) {
-        throw new IOException(PlainText.of("Cannot remove %s: %s.".formatted(reports.get(i).source, reports.get(i).kept)));
+      if (reports.get(i).kept != null
+          && (!matches.wildcard() || edits.get(i).removesSubscription())) {
+        throw new IOException(
+            PlainText.of(
+                "Cannot remove %s: %s.".formatted(reports.get(i).source, reports.get(i).kept)));
       }
     }
     SourceEdit.requireFound(
@@ -222,7 +232,7 @@ abstract class EditCommand extends Subcommand {
     return matches.wildcard() ? EditReport.total(matches.name(), reports) : reports.getFirst();
   }
 
-  private static boolean hasJobRows(MessageStore store) {
+  static boolean hasJobRows(MessageStore store) {
     return store.collections().list().stream()
         .anyMatch(marks -> marks.name().startsWith(JobMarks.PREFIX) && marks.count() > 0);
   }
@@ -331,7 +341,9 @@ abstract class EditCommand extends Subcommand {
       out.println(STOPPED_SERVICE);
     }
     if (isFinal) {
-      out.println("The store has no archive, so the deletion is final.");
+      out.println(
+          "The store has no archive, so the %s is final."
+              .formatted(verb.equals(Verb.DELETE) ? "deletion" : "correction"));
     }
   }
 

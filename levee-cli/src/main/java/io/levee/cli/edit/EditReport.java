@@ -3,11 +3,13 @@ package io.levee.cli.edit;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.levee.cli.browse.MessageDiff;
 import io.levee.cli.console.Plural;
 import io.levee.store.PlainText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,6 +53,13 @@ final class EditReport {
   /** How many delayed ones match, but were not selected without {@code --delayed}. */
   long delayedKept;
 
+  /** Whether the messages got new content. */
+  @JsonIgnore boolean corrected;
+
+  /** How the plan corrects its first messages. */
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  final List<MessageDiff> corrections = new ArrayList<>();
+
   /** Whether the source itself was removed; null unless that was asked for. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   Boolean removed;
@@ -83,8 +92,9 @@ final class EditReport {
       total.delayed += each.delayed;
       total.retries += each.retries;
       total.delayedKept += each.delayedKept;
+      total.corrected |= each.corrected;
       total.recreated |= each.recreated;
- total.created.addAll(each.created);
+      total.created.addAll(each.created);
       each.targets.forEach((target, count) -> total.targets.merge(target, count, Long::sum));
       each.left.forEach((reason, count) -> total.left.merge(reason, count, Long::sum));
     }
@@ -92,7 +102,9 @@ final class EditReport {
   }
 
   boolean hasWork() {
-    return changed > 0 || Boolean.TRUE.equals(removed) || matches.stream().anyMatch(EditReport::hasWork);
+    return changed > 0
+        || Boolean.TRUE.equals(removed)
+        || matches.stream().anyMatch(EditReport::hasWork);
   }
 
   boolean isComplete() {
@@ -108,7 +120,12 @@ final class EditReport {
   }
 
   private void printChanges(Verb verb, PrintWriter out) {
-    String action = dryRun ? "Would " + verb.infinitive() : verb.past();
+    String action =
+        corrected
+            ? (dryRun
+                ? "Would correct and " + verb.infinitive()
+                : "Corrected and " + verb.past().toLowerCase(Locale.ROOT))
+            : dryRun ? "Would " + verb.infinitive() : verb.past();
     if (!matches.isEmpty()) {
       matches.forEach(each -> each.printChanges(verb, out));
       line(
@@ -149,6 +166,10 @@ final class EditReport {
         line(out, "  " + Plural.of(forAll, "message") + " to " + target + note);
       }
     });
+    corrections.forEach(diff -> diff.lines().forEach(text -> line(out, "  " + text)));
+    if (corrected && changed > corrections.size()) {
+      line(out, "  " + Plural.of(changed - corrections.size(), "correction") + " not shown");
+    }
     String disconnect = dryRun ? "Would disconnect " : "Disconnected ";
     disconnected.stream().limit(MAX_CONSUMERS).forEach(each -> line(out, disconnect + each + "."));
     if (disconnected.size() > MAX_CONSUMERS) {
@@ -167,7 +188,10 @@ final class EditReport {
     if (delayedKept > 0) {
       line(
           out,
-          (removed == null ? "%s %s. To select delayed ones, run the command with --delayed." : "%s %s. The first that is due creates the queue again. To cancel them, run 'levee purge' with --delayed.").formatted(
+          (removed == null
+                  ? "%s %s. To select delayed ones, run the command with --delayed."
+                  : "%s %s. The first that is due creates the queue again. To cancel them, run 'levee purge' with --delayed.")
+              .formatted(
                   dryRun ? "Would keep" : "Kept", Plural.of(delayedKept, "delayed message")));
     }
     if (undo != null) {

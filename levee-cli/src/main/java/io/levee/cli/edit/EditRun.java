@@ -118,10 +118,14 @@ final class EditRun {
       }
       return;
     }
+    long bytes = writer.get().bytes(change, message);
+    if (batchBytes + bytes > BATCH_BYTES) { // a new body can fill a request on its own
+      commit();
+    }
     Edit edit = new Edit(change.operation());
     pending.put(edit, change);
     message.delay().ifPresent(wait -> waits.put(edit, wait));
-    batchBytes += writer.get().bytes(change, message);
+    batchBytes += bytes;
     if (pending.size() >= EditCodec.MAX_OPERATIONS || batchBytes >= BATCH_BYTES) {
       commit();
     }

@@ -17,12 +17,13 @@ import picocli.CommandLine.TypeConversionException;
 
 @Command(
     name = "move",
-    description = "Moves messages to another destination.",
+    description = "Moves messages to another destination, and can correct them.",
     footer = {
       "",
       "Examples:",
       "  levee move data/levee orders --to orders.parked --id 1/42 --yes",
       "  levee move data/levee orders --to orders.parked --id 1/42 --online --dispatched",
+      "  levee move data/levee parked --to orders --id 1/7 --set-property region=eu",
       "  levee move data/levee events --subscription app:audit --to parked --id 131",
       "  levee move data/levee 'orders.*.eu' --to orders.parked --all --dry-run",
       "  levee move data/levee orders.parked --to orders --all --dry-run",
@@ -98,7 +99,7 @@ public final class MoveCommand extends TransferCommand {
   }
 
   @Override
-  Action action(MessageStore store, MessageSource source) throws IOException {
+  Action moves(MessageStore store, MessageSource source) throws IOException {
     if (source.name().equals(target.toString())) {
       throw new IOException(
           PlainText.of(source.name()) + " is both source and target. Name another target.");

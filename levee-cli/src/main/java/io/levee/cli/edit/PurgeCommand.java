@@ -1,10 +1,12 @@
 package io.levee.cli.edit;
 
+import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.Sources;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -28,6 +30,8 @@ public final class PurgeCommand extends WholeSourceCommand {
 
   @Option(names = "--subscription", paramLabel = "NAME", description = SUBSCRIPTION_HELP)
   private Optional<String> subscription = Optional.empty();
+
+  @Mixin final DelayFilter delays = filter;
 
   @Override
   Sources.Matches sources(MessageStore store) throws IOException {

@@ -13,8 +13,6 @@ import io.levee.store.PlainText;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IModelTransformer;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,7 +20,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "remove",
     description = "Removes a queue or a durable subscription, with its messages.",
-    modelTransformer = RemoveCommand.WithoutDelayFilter.class,
     footer = {
       "",
       "It refuses while a consumer or an in-doubt XA branch uses it.",
@@ -36,18 +33,16 @@ import picocli.CommandLine.Parameters;
     })
 public final class RemoveCommand extends WholeSourceCommand {
 
-  /** A removal takes all messages. */
-  static final class WithoutDelayFilter implements IModelTransformer {
-    @Override
-    public CommandSpec transform(CommandSpec spec) {
-      return spec.remove(spec.findOption("--delayed")).remove(spec.findOption("--retries"));
-    }
-  }
-
-  @Parameters(paramLabel = "SOURCE", index = "1", description = "A queue, or with --subscription a JMS topic." + DestinationPattern.HELP)
+  @Parameters(
+      paramLabel = "SOURCE",
+      index = "1",
+      description = "A queue, or with --subscription a JMS topic." + DestinationPattern.HELP)
   private String sourceName;
 
-  @Option(names = "--subscription", paramLabel = "NAME", description = "Remove this durable subscription (CLIENT_ID:NAME) of the topic.")
+  @Option(
+      names = "--subscription",
+      paramLabel = "NAME",
+      description = "Remove this durable subscription (CLIENT_ID:NAME) of the topic.")
   private Optional<String> subscription = Optional.empty();
 
   @Option(
@@ -75,7 +70,8 @@ public final class RemoveCommand extends WholeSourceCommand {
                   .formatted(named.all().getFirst().name())));
     }
     if (brokers && first.subscription().isPresent()) {
-      Sources.Matches all = resolve(store, "wildcard:topic://>", first.subscription().map(Bytes::toUtf8));
+      Sources.Matches all =
+          resolve(store, "wildcard:topic://>", first.subscription().map(Bytes::toUtf8));
       if (all.all().size() > named.all().size()) {
         String hint = "The subscription also covers other topics, and is removed from all.";
         return new Sources.Matches(all.name(), true, all.all(), Optional.of(hint));

@@ -19,12 +19,14 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "retry",
-    description = "Returns dead letters to the destinations that they came from.",
+    description =
+        "Returns dead letters to the destinations that they came from, and can correct them.",
     footer = {
       "",
       "Examples:",
       "  levee dlq retry data/levee --all --dry-run",
       "  levee dlq retry data/levee 'DLQ.>' --all --online",
+      "  levee dlq retry data/levee --id 1/7 --body-file order.json",
       "  levee dlq retry data/levee DLQ.orders --selector \"region = 'eu'\" --yes",
       "",
       EditCommand.EXIT_STATUS
@@ -73,7 +75,7 @@ final class RetryCommand extends TransferCommand {
   }
 
   @Override
-  Action action(MessageStore store, MessageSource source) throws IOException {
+  Action moves(MessageStore store, MessageSource source) throws IOException {
     Mover mover = mover(store, source);
     return message -> plan(message, store, mover);
   }

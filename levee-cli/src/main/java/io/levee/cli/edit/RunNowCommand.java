@@ -1,6 +1,7 @@
 package io.levee.cli.edit;
 
 import io.levee.cli.edit.Action.Change;
+import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
@@ -38,6 +39,7 @@ public final class RunNowCommand extends EditCommand {
   private String sourceName;
 
   @Mixin private Selection selection;
+  @Mixin final DelayFilter delays = filter;
 
   @Option(names = "--all", description = "Select everything that waits.")
   private boolean all;

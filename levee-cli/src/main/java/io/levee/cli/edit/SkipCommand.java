@@ -87,7 +87,8 @@ public final class SkipCommand extends Subcommand {
 
   /** The way on for a {@code command} that has stopped at a damaged message of a broker. */
   public static Optional<String> advice(Exception failure, CommandSpec command) {
-    if (!Set.of("browse", "export", "delete", "purge", "remove", "move", "retry").contains(command.name())
+    if (!Set.of("browse", "export", "delete", "purge", "remove", "move", "retry")
+            .contains(command.name())
         || !(command.positionalParameters().get(0).getValue() instanceof Path directory)
         || !(directory.endsWith(BrokerLayout.STORE)
             || Files.isDirectory(directory.resolve(BrokerLayout.STORE)))

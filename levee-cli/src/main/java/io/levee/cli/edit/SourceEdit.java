@@ -44,7 +44,7 @@ final class SourceEdit {
   private final String name;
   private final EditRun.Plan planned = new EditRun.Plan();
   private Optional<Subject> shortcut = Optional.empty();
- private Optional<Subject.Removal> removal;
+  private Optional<Subject.Removal> removal;
   private Optional<Undo> undo = Optional.empty();
   private EditReport plan;
   private EditReport done;
@@ -81,10 +81,11 @@ final class SourceEdit {
     shortcut = planShortcut(source, inspection);
     List<MessageSource> parts = parts(source);
     ProgressListener progress = (_, count, total) -> bar.progress("Reading " + name, count, total);
-    
+
     Optional<MessageSource> unselected =
         DelayFilter.delayedOf(source)
-            .filter(delayed -> !(delayed instanceof DestinationJobs jobs) || removal.isPresent() || jobs.isCheap())
+            .filter(delayed ->
+                !(delayed instanceof DestinationJobs jobs) || removal.isPresent() || jobs.isCheap())
             .filter(
                 delayed -> parts.stream().noneMatch(part -> part.name().equals(delayed.name())));
     if (unselected.isPresent()) {
@@ -114,8 +115,8 @@ final class SourceEdit {
     return plan;
   }
 
-  private static Optional<String> whyKeep(Subject.Removal removal, MessageStore store, Inspection inspection)
-      throws IOException {
+  private static Optional<String> whyKeep(
+      Subject.Removal removal, MessageStore store, Inspection inspection) throws IOException {
     Optional<BranchInfo> branch =
         removal.subscription().isPresent()
             ? store.dtx().needing(removal.destination(), removal.subscription().get())
@@ -130,7 +131,8 @@ final class SourceEdit {
         : Optional.empty();
   }
 
-  private static Optional<String> consumer(Subject.Removal removal, EditWriter owner) throws IOException {
+  private static Optional<String> consumer(Subject.Removal removal, EditWriter owner)
+      throws IOException {
     Edit question = new Edit(Operation.of(Operation.Action.FIND_CONSUMERS, removal));
     owner.apply(question);
     return question.reasonLeft();
@@ -149,7 +151,10 @@ final class SourceEdit {
       done.kept = edit.reasonLeft().orElse(null);
       done.recreated = plan.recreated && done.removed;
       if (done.removed && done.undo != null && removesSubscription()) {
-        done.undo.notes().addFirst("The import needs the subscription, so first let its client subscribe again.");
+        done.undo
+            .notes()
+            .addFirst(
+                "The import needs the subscription, so first let its client subscribe again.");
       }
     }
   }
@@ -181,6 +186,8 @@ final class SourceEdit {
   long begin(MessageStore state, ProgressBar bar) {
     done = new EditReport(name, false);
     done.delayedKept = plan.delayedKept;
+    done.corrected = plan.corrected;
+    done.corrections.addAll(plan.corrections);
     undo = undo.filter(_ -> plan.changed > 0);
     undo.ifPresent(it -> {
       it.beginAfter(state.status().commitNumber());
@@ -242,6 +249,12 @@ final class SourceEdit {
             .warn("The edit is complete, but the store no longer answers: " + ErrorLine.of(e));
       }
       done.undo = undo.get().steps(done.changed > unstored + dispatched, dispatched, unstored);
+      if (done.corrected) {
+        done.undo
+            .notes()
+            .addFirst(
+                "That returns the originals to their source. The corrected messages stay where they are.");
+      }
     }
     return done;
   }

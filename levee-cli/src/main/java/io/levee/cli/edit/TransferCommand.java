@@ -1,6 +1,7 @@
 package io.levee.cli.edit;
 
 import io.levee.cli.admin.Inspection;
+import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Option;
 abstract class TransferCommand extends EditCommand {
 
   @Mixin private Selection selection;
+  @Mixin final DelayFilter delays = filter;
 
   @Option(names = "--all", description = "Select every message.")
   private boolean all;
@@ -27,6 +29,8 @@ abstract class TransferCommand extends EditCommand {
       description =
           "Whether the target queue has prioritizedMessages (default: as its messages so far).")
   private Boolean prioritized;
+
+  @Mixin private Corrector corrector;
 
   private LanePolicy lanes;
 
@@ -41,8 +45,38 @@ abstract class TransferCommand extends EditCommand {
   }
 
   @Override
-  final void inspect(Inspection inspection) {
- lanes = LanePolicy.read(inspection.engine(), Optional.ofNullable(prioritized));
+  final void inspect(Inspection inspection) throws IOException {
+    corrector.prepare(spec, inspection.isRunning());
+    lanes = LanePolicy.read(inspection.engine(), Optional.ofNullable(prioritized));
+  }
+
+  /** A correction destroys the old content. */
+  @Override
+  final boolean destroys() {
+    return corrector.isGiven();
+  }
+
+  /** Plans the moves out of {@code source}. */
+  abstract Action moves(MessageStore store, MessageSource source) throws IOException;
+
+  @Override
+  final Action action(MessageStore store, MessageSource source) throws IOException {
+    Action moves = moves(store, source);
+    if (corrector.isGiven() && hasJobRows(store)) {
+      throw new IOException(
+          "These jobs are rows of a database, which would keep the old content. Enqueue the corrected job in the service, and delete this one.");
+    }
+    return corrector.isGiven() ? message -> corrector.plan(message, moves) : moves;
+  }
+
+  @Override
+  final void review(EditReport plan, long earlier) throws IOException {
+    plan.corrections.addAll(corrector.takeDiffs());
+    plan.corrected = corrector.isGiven();
+    if (corrector.replacesBody() && earlier + plan.changed > 1 && !isGiven("--id")) {
+      throw new IOException(
+          "Several messages are selected, and all would get the same body. Choose each with --id.");
+    }
   }
 
   final Mover mover(MessageStore store, MessageSource source) throws IOException {

@@ -21,7 +21,6 @@ abstract class WholeSourceCommand extends EditCommand {
     return new Selection();
   }
 
-
   @Override
   Optional<Subject> shortcut(MessageSource source) {
     return source.whole();

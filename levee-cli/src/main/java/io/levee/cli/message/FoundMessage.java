@@ -88,6 +88,11 @@ public record FoundMessage(
     return new FoundMessage(position, id, fields, body, jms, stored, heldBy, delay, delay);
   }
 
+  /** The same message in the same place, with other content. */
+  public FoundMessage withContent(RawBody newBody, Optional<JmsMessage> newJms) {
+    return new FoundMessage(position, id, fields, newBody, newJms, stored, heldBy, delay, subject);
+  }
+
   /** The type of its body. What the broker did not store is bytes. */
   public BodyType bodyType() {
     return jms.map(message -> BodyType.of(message.headers())).orElse(BodyType.BYTES);

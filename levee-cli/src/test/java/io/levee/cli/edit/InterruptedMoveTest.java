@@ -31,7 +31,7 @@ import org.apache.activemq.command.MessageId;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A move that is killed or terminated half way, in a process with a restrictive umask. */
 @Tag("slow")
@@ -45,11 +45,11 @@ final class InterruptedMoveTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void leavesEachMessageInOnePlace(boolean kill) throws Exception {
+  @CsvSource({"true, false", "false, false", "true, true"})
+  void leavesEachMessageInOnePlace(boolean kill, boolean corrects) throws Exception {
     fill();
     Set<File> before = Set.of(directory.toFile().listFiles());
-    try (ChildProcess move = startMove()) {
+    try (ChildProcess move = startMove(corrects)) {
       await()
           .pollInterval(Duration.ofMillis(2))
           .atMost(Duration.ofMinutes(2))
@@ -65,6 +65,8 @@ final class InterruptedMoveTest {
     Levee.run("check", directory).assertDone();
     assertThat(sequences(PARKED)).isNotEmpty();
     assertThat(sequences(PARKED, ORDERS)).isEqualTo(all());
+    assertThat(isEmpty("orders", "fixed IS NOT NULL")).isTrue();
+    assertThat(isEmpty("parked", "fixed IS NULL")).isEqualTo(corrects);
     Levee.run("move", directory, "orders", "--to", "parked", "--all", "--yes");
     assertThat(sequences(PARKED)).isEqualTo(all());
   }
@@ -88,9 +90,18 @@ final class InterruptedMoveTest {
     }
   }
 
-  private ChildProcess startMove() throws IOException {
+  private boolean isEmpty(String queue, String selector) throws IOException {
+    return Levee.run("browse", directory, queue, "--selector", selector, "--json")
+        .json()
+        .get("messages")
+        .isEmpty();
+  }
+
+  private ChildProcess startMove(boolean corrects) throws IOException {
+    String option = corrects ? "--set-property=fixed:boolean=true" : "--limit=" + MESSAGES;
     return Launcher.java(List.of("-XX:TieredStopAtLevel=1"), Main.class)
-        .arguments("move", directory.toString(), "orders", "--to", "parked", "--all", "--yes")
+        .arguments(
+            "move", directory.toString(), "orders", "--to", "parked", "--all", "--yes", option)
         .wrapper(List.of("sh", "-c", "umask 077; exec \"$@\"", "sh"))
         .outputTo(Path.of("/dev/null"))
         .start();

@@ -324,6 +324,11 @@ final class OnlineEditTest {
       succeed("move DIR orders --to parked --id 1 --yes");
 
       assertThat(bodies(leader.store(), PARKED)).containsExactly("a");
+
+      succeed("move DIR orders --to parked --id 2 --body fixed --yes");
+      assertThat(bodies(leader.store(), PARKED)).containsExactly("a", "fixed");
+      succeed("remove DIR * --yes");
+      assertThat(leader.store().destinations()).isEmpty();
     }
   }
 }

@@ -85,7 +85,11 @@ final class RemoveTest {
             "Would remove queue://orders.",
             "The store has no archive, so the deletion is final.");
 
-    assertThat(run("remove DIR queue://> --yes --json").assertDone().json().findValuesAsText("removed"))
+    assertThat(
+            run("remove DIR queue://> --yes --json")
+                .assertDone()
+                .json()
+                .findValuesAsText("removed"))
         .containsExactly("true", "true");
     run("remove DIR news --subscription old --yes").assertDone();
 

@@ -23,7 +23,8 @@ import java.util.Optional;
  *
  * <pre>
  *   request   = label u64, 1 if it takes dispatched messages u8, count u32, operation*
- *   operation = action, subject's tag u8, subject's fields, target?
+ *   operation = action, subject's tag u8, subject's fields, target?, for CORRECT a correction
+ *   correction = count u32, (name, type, value)*, count u32, removed name*, body?, form
  *   result    = error?, 1 if its outcome is unknown u8, count u32, outcome*, last commit u64, URL?
  *   outcome   = changed u64, reason?, dispatched u64, not persistent u64,
  *               counted u32, their broker sequence limit u64, count u32, disconnected consumer*
@@ -64,6 +65,9 @@ public final class EditCodec {
       if (target.isPresent()) {
         write(out, target.get());
       }
+      if (edit.operation().correction().isPresent()) {
+        write(out, edit.operation().correction().get());
+      }
     }
     return bytes.toByteArray();
   }
@@ -79,12 +83,16 @@ public final class EditCodec {
     }
     List<Edit> edits = new ArrayList<>();
     for (int i = 0; i < count; i++) {
+      Operation.Action action = Operation.Action.valueOf(text(in));
       edits.add(
           new Edit(
               new Operation(
-                  Operation.Action.valueOf(text(in)),
+                  action,
                   subject(in),
-                  in.readBoolean() ? Optional.of(destination(in)) : Optional.empty())));
+                  in.readBoolean() ? Optional.of(destination(in)) : Optional.empty(),
+                  action == Operation.Action.CORRECT
+                      ? Optional.of(correction(in))
+                      : Optional.empty())));
     }
     if (in.available() > 0) {
       throw new IOException("it has " + in.available() + " bytes after its last operation");
@@ -228,10 +236,37 @@ public final class EditCodec {
       case 'P' -> new Subject.Whole(destination(in), in.readInt(), in.readLong(), unstored(in));
       case 'T' -> new Subject.Log(text(in), in.readLong(), in.readLong());
       case 'X' -> new Subject.Removal(destination(in), optional(in), in.readBoolean());
- case 'D' -> new Subject.Damaged(Bytes.wrap(bytes(in)));
+      case 'D' -> new Subject.Damaged(Bytes.wrap(bytes(in)));
       case 'B' -> new Subject.Branch(BranchId.parse(text(in)));
       default -> throw new IOException("a subject has the unknown kind " + tag);
     };
+  }
+
+  private static void write(DataOutputStream out, Correction correction) throws IOException {
+    out.writeInt(correction.set().size());
+    for (Correction.Property property : correction.set()) {
+      write(out, property.name());
+      write(out, property.type());
+      write(out, property.value());
+    }
+    out.writeInt(correction.remove().size());
+    for (String name : correction.remove()) {
+      write(out, name);
+    }
+    write(out, correction.body());
+    write(out, correction.form().name());
+  }
+
+  private static Correction correction(DataInputStream in) throws IOException {
+    List<Correction.Property> set = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      set.add(new Correction.Property(text(in), text(in), text(in)));
+    }
+    List<String> remove = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      remove.add(text(in));
+    }
+    return new Correction(set, remove, optional(in), Correction.Form.valueOf(text(in)));
   }
 
   private static void write(DataOutputStream out, Destination destination) throws IOException {

@@ -45,7 +45,9 @@ public final class EditRequests {
       String detail = Objects.requireNonNullElse(e.getMessage(), "it is cut short");
       return failure(
           List.of(),
-          "%s and changed nothing: %s.".formatted(MALFORMED, detail.substring(0, Math.min(detail.length(), MAX_DETAIL_CHARS))),
+          "%s and changed nothing: %s."
+              .formatted(
+                  MALFORMED, detail.substring(0, Math.min(detail.length(), MAX_DETAIL_CHARS))),
           false);
     }
     List<Edit> edits = request.edits();
@@ -127,6 +129,7 @@ public final class EditRequests {
                 default -> "delete from";
               };
           case MOVE -> "move from";
+          case CORRECT -> "correct and move from";
           case RUN_NOW -> "run now in";
           case COMMIT -> "commit";
           case ROLLBACK -> "roll back";

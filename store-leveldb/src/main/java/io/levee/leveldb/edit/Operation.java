@@ -7,14 +7,18 @@ import java.util.Optional;
 /**
  * One change that an operator has asked for.
  *
- * @param target present exactly for a move
+ * @param target present exactly for a move or a correction
+ * @param correction present exactly for a correction
  */
-public record Operation(Action action, Subject subject, Optional<Destination> target) {
+public record Operation(
+    Action action, Subject subject, Optional<Destination> target, Optional<Correction> correction) {
 
   /** What is done, with the subjects that it fits. */
   public enum Action {
     DELETE,
     MOVE,
+    /** A move with other content. */
+    CORRECT,
     RUN_NOW,
     COMMIT,
     ROLLBACK,
@@ -39,10 +43,12 @@ public record Operation(Action action, Subject subject, Optional<Destination> ta
                 || (subject instanceof Subject.Stored stored
                     && (stored.source().kind() == Destination.Kind.TOPIC)
                         == stored.subscription().isPresent());
+        case CORRECT -> subject instanceof Subject.Stored && MOVE.fits(subject);
         case RUN_NOW ->
             List.of(Subject.Job.class, Subject.Retry.class, Subject.Append.class)
                 .contains(subject.getClass());
-        case FIND_CONSUMERS -> subject instanceof Subject.Stored || subject instanceof Subject.Removal;
+        case FIND_CONSUMERS ->
+            subject instanceof Subject.Stored || subject instanceof Subject.Removal;
         case COUNT -> subject instanceof Subject.Whole;
         case COMMIT, ROLLBACK, FORGET -> subject instanceof Subject.Branch;
       };
@@ -51,7 +57,9 @@ public record Operation(Action action, Subject subject, Optional<Destination> ta
 
   /** Throws {@link IllegalArgumentException} if the parts do not fit together. */
   public Operation {
-    if (!action.fits(subject) || target.isPresent() != (action == Action.MOVE)) {
+    if (!action.fits(subject)
+        || target.isPresent() != (action == Action.MOVE || action == Action.CORRECT)
+        || correction.isPresent() != (action == Action.CORRECT)) {
       throw new IllegalArgumentException(
           "%s does not apply to a subject of the kind %s %s a target"
               .formatted(
@@ -59,6 +67,15 @@ public record Operation(Action action, Subject subject, Optional<Destination> ta
                   subject.getClass().getSimpleName(),
                   target.isPresent() ? "with" : "without"));
     }
+  }
+
+  public Operation(Action action, Subject subject, Optional<Destination> target) {
+    this(action, subject, target, Optional.empty());
+  }
+
+  /** This move, with other content. */
+  public Operation correcting(Correction content) {
+    return new Operation(Action.CORRECT, subject, target, Optional.of(content));
   }
 
   public static Operation of(Action action, Subject subject) {

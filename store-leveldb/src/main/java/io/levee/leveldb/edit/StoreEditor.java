@@ -4,10 +4,13 @@ import io.levee.leveldb.edit.Operation.Action;
 import io.levee.leveldb.topic.StoredTopics;
 import io.levee.leveldb.transaction.BufferedTransaction;
 import io.levee.store.BranchId;
+import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
+import io.levee.store.Message;
+import io.levee.store.Message.Inline;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
@@ -50,7 +53,8 @@ public final class StoreEditor implements Editor {
     for (Edit edit : edits) {
       switch (edit.subject()) {
         case Subject.Removal it when hasWorkers.test(it.destination()) ->
-            edit.leave("the application has opened it as a work queue; stop the application, or restart it without that queue's workers");
+            edit.leave(
+                "the application has opened it as a work queue; stop the application, or restart it without that queue's workers");
         case Subject _ when edit.operation().action().onlyReads() -> {
           // a store has neither unstored messages nor connections
         }
@@ -195,7 +199,9 @@ public final class StoreEditor implements Editor {
   public void add(Operation operation, StoreTransaction transaction) throws IOException {
     boolean now = operation.action() == Action.RUN_NOW;
     Subject subject = operation.subject();
-    if (operation.target().isPresent()) {
+    if (operation.correction().isPresent()) {
+      correct((Subject.Stored) subject, operation, transaction);
+    } else if (operation.target().isPresent()) {
       move(subject, operation.target().get(), transaction);
     } else if (subject instanceof Subject.Stored stored) {
       stored
@@ -242,6 +248,37 @@ public final class StoreEditor implements Editor {
     } else {
       transaction.move(stored.position(), target);
     }
+  }
+
+  /** Keeps what a move keeps, except for the count of failures, which were the old body's. */
+  private void correct(Subject.Stored stored, Operation operation, StoreTransaction transaction) {
+    Destination target = operation.target().orElseThrow();
+    Correction correction = operation.correction().orElseThrow();
+    Optional<Bytes> body = correction.body();
+    if (correction.form() != Correction.Form.APPLICATION
+        || body.isEmpty()
+        || stored.subscription().isPresent()) {
+      throw new IllegalArgumentException(
+          "Only a broker can correct messages of %s in this way while the store runs. Stop the application, and run the command without --online."
+              .formatted(stored.location()));
+    }
+    StoredMessage old = store.read(stored.position()).orElse(null);
+    if (old == null) {
+      transaction.acknowledge(stored.position()); // its outcome says that it is gone
+      return;
+    }
+    declare(target, stored.source());
+    int lanes = store.find(target).orElseThrow().options().lanes();
+    transaction.consume(stored.position());
+    transaction.enqueue(
+        target,
+        new Message(
+            old.header(),
+            new Inline(body.get()),
+            old.identity().filter(identity -> store.locate(target, identity).isEmpty()),
+            isChannel(stored.source()) ? 0 : old.expiresAtMillis(),
+            stored.position().lane() < lanes ? stored.position().lane() : 0),
+        StoreTransaction.OnDuplicate.REFUSE);
   }
 
   private void declare(Destination target, Destination source) {

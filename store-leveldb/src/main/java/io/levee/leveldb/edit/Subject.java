@@ -107,7 +107,8 @@ public sealed interface Subject {
       implements Subject {
     @Override
     public String location() {
-      return subscription.map(name -> "subscription " + name.toUtf8() + " of ").orElse("") + destination;
+      return subscription.map(name -> "subscription " + name.toUtf8() + " of ").orElse("")
+          + destination;
     }
   }
 

@@ -62,6 +62,9 @@ final class EditPlanner {
       remove(at, draft.image().subscriptions(at.destinationId()));
     } else if (intent instanceof Intent.Settle settle) {
       Position at = outcome.position().orElseThrow();
+      if (at.sequence() > draft.require(settle.topic()).lastSequence()) {
+        return; // the edit's own copy, which a subscription does not select
+      }
       remove(
           at,
           List.of(

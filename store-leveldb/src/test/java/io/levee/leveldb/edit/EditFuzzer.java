@@ -32,6 +32,14 @@ public final class EditFuzzer {
           Operation.of(Action.DELETE, new Subject.Scheduled("JMS", "ID:1", 6, 7)),
           Operation.of(Action.DELETE, new Subject.Whole(ORDERS, 8)),
           Operation.of(Action.DELETE, new Subject.Log("log", 9, 10)),
+          Operation.of(Action.DELETE, new Subject.Removal(ORDERS, Optional.empty(), true)),
+          Operation.move(new Subject.Stored(ORDERS, FIRST, Optional.empty()), ORDERS)
+              .correcting(
+                  new Correction(
+                      List.of(new Correction.Property("n", "int", "1")),
+                      List.of("old"),
+                      Optional.of(Bytes.utf8("body")),
+                      Correction.Form.JMS_TEXT)),
           Operation.of(Action.FORGET, new Subject.Branch(BranchId.parse("7:01:02"))));
 
   private EditFuzzer() {}

@@ -86,6 +86,8 @@ final class InspectDocumentTest {
             .start()) {
       Session session = broker.connect("jms.clientID=app").createSession();
       session.createDurableSubscriber(session.createTopic("events"), "audit").close();
+      session.createDurableSubscriber(session.createTopic("events"), "reports").close();
+      session.createProducer(session.createQueue("invoices.old")).send(session.createMessage());
       for (String region : List.of("eu", "us", "asia")) {
         Message order = session.createTextMessage("order " + region);
         order.setStringProperty("region", region);

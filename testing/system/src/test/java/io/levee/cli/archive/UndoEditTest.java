@@ -1,5 +1,6 @@
 package io.levee.cli.archive;
 
+import static io.levee.Commands.exitWith;
 import static io.levee.Commands.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -89,6 +90,45 @@ final class UndoEditTest extends ArchivedStoreCase {
     succeed("check", root.resolve("copy"));
     assertThat(fail(Exit.FAILED, "browse", archive, "orders", "--edit", "abc"))
         .contains("nothing of the edit abc");
+  }
+
+  @Test
+  void aCorrectionAndARemovalAreUndone() throws Exception {
+    start(live);
+    store.declare(Destination.deadLetterChannel("dead"));
+    Position failed = send(ORDERS, "wrong");
+    commit(tx -> tx.deadLetter(failed, "dead", "invalid"));
+    String large = "r".repeat(2_000_000);
+    Path file = Files.writeString(root.resolve("body"), large);
+    assertThat(
+            exitWith(
+                    Exit.BAD,
+                    "dlq",
+                    "retry",
+                    live,
+                    "--all",
+                    "--online",
+                    "--yes",
+                    "--set-property",
+                    "a=b")
+                .text())
+        .contains("only a JMS message has properties");
+
+    List<Object[]> correction =
+        Archiving.undoCommands(
+            succeed("dlq", "retry", live, "--all", "--online", "--yes", "--body-file", file), root);
+    List<Object[]> removal = edit("remove", "orders");
+
+    archived();
+    assertThat(store.find(ORDERS)).isEmpty();
+    assertThat(exported(correction)).containsExactly("wrong");
+    succeed(removal.get(0));
+    store.close();
+    succeed(removal.get(1));
+    succeed(correction.get(1));
+    assertThat(browse(live, "dead")).containsExactly("wrong");
+    succeed("dlq", "retry", live, "--all", "--yes", "--body", "right");
+    assertThat(browse(live, "orders", "--max-body", "5")).containsExactly("rrrrr", "right");
   }
 
   @ParameterizedTest
