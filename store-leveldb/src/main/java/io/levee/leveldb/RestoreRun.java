@@ -41,7 +41,13 @@ final class RestoreRun {
               backup,
               manifest,
               entries ->
-                  reader.forEachPiece("Restoring", progress, piece -> piece.forEachEntry(entries)),
+                  reader.forEachPiece("Restoring", progress, piece -> piece.forEachEntry((key, value) -> {
+  if (!TimelineKey.is(key)) {
+    entries.accept(key, value);
+  } else if (TimelineKey.isStampOf(value, manifest.commitNumber())) {
+    TimelineKey.expectArchive(manifest.commitNumber(), options.clock().millis(), entries);
+  }
+})),
               directory,
               options);
       return BackupRun.info(manifest, manifest.bytes(), warnings);
@@ -95,12 +101,7 @@ final class RestoreRun {
           directory,
           broker.isPresent() ? directory.resolve(BrokerLayout.STORE) : directory,
           options,
-          target ->
-              entries.accept((key, value) -> {
-                if (!TimelineKey.is(key)) {
-                  target.accept(key, value);
-                }
-              }));
+          entries);
     } catch (EngineException e) {
       throw e.code() == Code.DISK_FULL ? tooLarge(manifest, directory, options, e) : e;
     }

@@ -8,6 +8,7 @@ import io.levee.leveldb.archive.RestoredState;
 import io.levee.leveldb.archive.files.Layout;
 import io.levee.leveldb.archive.read.ArchiveVerifier;
 import io.levee.leveldb.archive.read.Replay;
+import io.levee.leveldb.archive.write.TimelineKey;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.nio.file.Path;
@@ -47,7 +48,9 @@ public final class StoreArchive {
   /**
    * Writes the state after exactly one commit as a closed store, like {@link
    * StoreBackup#restore(Path, Path, StoreOptions, ProgressListener)}. XA branches that were
-   * prepared then are in doubt again. With an archive, the new store starts a timeline of its own.
+   * prepared then are in doubt again. The new store needs an archive, in which it starts a timeline
+   * of its own. To open it without, use {@link StoreOptions#withoutArchive} once, or open it
+   * read-only.
    *
    * @param directory missing or empty, as it is again after a failure
    * @throws StoreException {@code CORRUPT} if a file that is needed is missing or damaged, and
@@ -75,7 +78,11 @@ public final class StoreArchive {
                     RestoreRun.write(
                         archive.resolve(replay.manifest().storeId().toString()),
                         replay.manifest(),
-                        replay::forEachChange,
+                        changes -> {
+                          replay.forEachChange(changes);
+                          TimelineKey.expectArchive(
+                              replay.commit(), options.clock().millis(), changes);
+                        },
                         directory,
                         options)));
   }

@@ -107,7 +107,7 @@ public final class StoreBackup {
 
   /**
    * Verifies the backup and writes it as a closed store. The backup of a broker's store becomes a
-   * broker's directory, with the store in the subdirectory {@code store}.
+   * broker's directory, with the store in the subdirectory {@code store}. If the original had an archive, the new store needs one too, or one opening {@linkplain StoreOptions#withoutArchive without}.
    *
    * @param directory missing or empty
    * @param options how the new store's files are written; it can be opened with others. Unless they

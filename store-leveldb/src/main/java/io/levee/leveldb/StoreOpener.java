@@ -171,7 +171,7 @@ final class StoreOpener {
       Image image = loaded.or(() -> load(engine, options)).orElseGet(() -> create(engine, options));
       if (!readOnly) {
         ArchiveSwitch.require(engine, options, home);
-        if (options.endsArchive() && ArchiveSwitch.switchOff(engine)) {
+        if (ArchiveSwitch.switchOffIfAsked(engine, options, home)) {
           image = load(engine, options).orElseThrow();
         }
       }

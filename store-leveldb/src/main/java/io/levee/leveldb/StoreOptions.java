@@ -360,6 +360,10 @@ public final class StoreOptions {
   /**
    * Sets where the store keeps a base backup and every commit, so that {@link StoreArchive} can
    * restore any moment. By default there is none, and a store that has an archive does not open.
+   * Nor does a store that was restored from one, or from the backup of such a store.
+   *
+   * <p>Another directory than the last is refused, unless the archive was moved there, or the
+   * directory has the empty file {@code start-afresh}.
    */
   public StoreOptions withArchive(ArchiveOptions archive) {
     return with(ARCHIVE, Optional.of(archive)).with(ENDS_ARCHIVE, false);

@@ -186,6 +186,13 @@ abstract class ArchiveCase extends BackupCase {
     return StoreArchive.restore(archive, restored, point, OPTIONS, ProgressListener.NONE);
   }
 
+  /** The restored store's entries, without the record by which it expects an archive. */
+  Map<Bytes, Bytes> restoredState() {
+    Map<Bytes, Bytes> state = entries(restored);
+    assertThat(state.keySet().removeIf(key -> TimelineKey.is(key.toArray()))).isTrue();
+    return state;
+  }
+
   ArchiveReport report() {
     return StoreArchive.verify(archive, ProgressListener.NONE);
   }

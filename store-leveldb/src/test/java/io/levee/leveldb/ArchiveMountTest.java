@@ -2,10 +2,13 @@ package io.levee.leveldb;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.engine.Engine;
 import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.ArchiveStatus;
 import io.levee.store.MessageStore;
 import java.io.IOException;
@@ -13,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,11 +127,26 @@ final class ArchiveMountTest extends ArchiveCase {
   }
 
   @Test
-  void anotherDirectoryStartsAfreshAndIsThenRemembered() throws Exception {
+  void anotherDirectoryIsRefusedUntilItStartsAfreshAndIsThenRemembered() throws Exception {
     close();
     archive = root.resolve("mount/other");
     archiveOptions = ArchiveOptions.of(archive);
+    Path request = archive.resolve("start-afresh");
+    var before = entries(live);
+    assertThatThrownBy(() -> LevelDbMessageStore.open(live, options()))
+        .hasMessageContaining("has an archive in " + root.resolve("mount/archive"))
+        .hasMessageEndingWith("create the empty file " + request);
+    try (Engine stopped = LevelDbEngine.openReadOnly(live, OPTIONS.engineOptions()).engine()) {
+      assertThat(ArchiveSwitch.refusal(stopped, options(), Optional.of(live)).orElseThrow())
+          .endsWith(request.toString());
+    }
+    assertThat(archive).doesNotExist();
+    assertThat(entries(live)).isEqualTo(before);
+
+    Files.createDirectory(archive);
+    Files.createFile(request);
     start(live);
+    assertThat(request).doesNotExist();
     assertThat(status().gaps()).isEqualTo(1);
     assertReplays(RestorePoint.NEWEST);
     mount(bare);
@@ -135,6 +154,20 @@ final class ArchiveMountTest extends ArchiveCase {
 
     awaitGone();
     assertThat(bare).isEmptyDirectory();
+  }
+
+  @Test
+  void aStartOnTheKnownPathNeedsNoDisk() throws Exception {
+    close();
+    mount(root.resolve("mount")); // every access fails
+
+    try (LevelDbMessageStore opened = LevelDbMessageStore.open(live, options())) {
+      send(opened, 1);
+      await().until(() -> !opened.archiveStatus().orElseThrow().error().isEmpty());
+      mount(disk);
+      assertThat(opened.awaitArchived(Duration.ofMinutes(1))).isTrue();
+    }
+    assertThat(onlyTimeline().gaps()).isEmpty();
   }
 
   @Test

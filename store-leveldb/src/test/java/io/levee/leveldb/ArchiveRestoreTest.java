@@ -67,7 +67,7 @@ final class ArchiveRestoreTest extends ArchiveCase {
     assertThat(archiveFiles(".base")).hasSize(1);
     assertThat(onlyTimeline().restorable()).hasSize(1);
     assertThat(restore(RestorePoint.NEWEST).commitNumber()).isEqualTo(last);
-    assertThat(entries(restored)).isEqualTo(states.get(last));
+    assertThat(restoredState()).isEqualTo(states.get(last));
   }
 
   @Test
@@ -188,7 +188,7 @@ final class ArchiveRestoreTest extends ArchiveCase {
         .singleElement()
         .asString()
         .contains("" + piece);
-    assertThat(entries(restored)).isEqualTo(states.get(last));
+    assertThat(restoredState()).isEqualTo(states.get(last));
     assertThat(report().faults()).singleElement().asString().contains("" + piece);
   }
 

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -180,7 +179,8 @@ final class ArchiveRetentionTest extends ArchiveCase {
 
     await().until(() -> hasBase(copied));
     close();
-    assertReplays(copied);
+    String own = report().timelines().getLast().id();
+    assertThat(assertReplays(RestorePoint.NEWEST.onTimeline(own))).isEqualTo(copied);
   }
 
   @Test
@@ -198,11 +198,11 @@ final class ArchiveRetentionTest extends ArchiveCase {
   }
 
   @Test
-  void anAbandonedTimelineExpiresWhole() throws Exception {
+  void aRetiredTimelineExpiresWhole() throws Exception {
     start(live);
     send(1);
     close();
-    Files.setLastModifiedTime(archiveFiles(".base").get(0), FileTime.from(START));
+    Files.createFile(onlyTimeline().retirementFile());
     restore(RestorePoint.NEWEST);
     clock.advance(Duration.ofDays(30));
     start(restored).close();

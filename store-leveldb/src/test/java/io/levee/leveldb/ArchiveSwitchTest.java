@@ -10,6 +10,7 @@ import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -82,16 +83,47 @@ final class ArchiveSwitchTest extends ArchiveCase {
   }
 
   @Test
-  void copiesOpenWithoutTheArchiveAndLeaveItAlone() throws Exception {
+  void restoredStoresStopArchivingOnlyWhenAskedAndLeaveTheArchiveAlone() throws Exception {
     var archived = files(archive);
     create();
     restore(root.resolve("from-backup"));
     restore(RestorePoint.NEWEST);
 
-    List.of(checkpoint, root.resolve("from-backup"), restored)
-        .forEach(ArchiveSwitchTest::assertOpensWithoutArchive);
-
+    for (Path directory : List.of(root.resolve("from-backup"), restored)) {
+      Path request = directory.resolve("levee.archive-off");
+      LevelDbMessageStore.openReadOnly(directory, OPTIONS).close();
+      assertThatThrownBy(() -> LevelDbMessageStore.open(directory, OPTIONS))
+          .hasMessageEndingWith("create the empty file " + request);
+      Files.createFile(request);
+      assertOpensWithoutArchive(directory);
+      assertThat(request).doesNotExist();
+      assertOpensWithoutArchive(directory);
+    }
+    assertOpensWithoutArchive(checkpoint);
     assertThat(files(archive)).isEqualTo(archived);
+  }
+
+  @Test
+  void aBackupFromAfterTheSwitchNeedsNoArchive() {
+    LevelDbMessageStore.open(live, OPTIONS.withoutArchive()).close();
+    create();
+    restore(restored);
+
+    assertOpensWithoutArchive(restored);
+  }
+
+  @Test
+  void aRequestOutlastsAToolButNotAStartWithTheArchive() throws Exception {
+    Path request = Files.createFile(live.resolve("levee.archive-off"));
+    Engine tool = LevelDbEngine.open(live, options().engineOptions()).engine();
+    LevelDbMessageStore.open(tool, OPTIONS).close();
+    assertThat(request).exists();
+
+    LevelDbMessageStore.open(live, options()).close();
+
+    assertThat(request).doesNotExist();
+    assertThatThrownBy(() -> LevelDbMessageStore.open(live, OPTIONS))
+        .hasMessageContaining("has an archive");
   }
 
   @ParameterizedTest
@@ -116,6 +148,7 @@ final class ArchiveSwitchTest extends ArchiveCase {
     assertThat(status().gaps()).isZero();
     assertThat(report().faults()).isEmpty();
     assertThat(report().timelines()).hasSize(2);
+    Files.createFile(report().timelines().getFirst().retirementFile());
     assertThat(assertReplays(RestorePoint.NEWEST)).isEqualTo(commit);
   }
 

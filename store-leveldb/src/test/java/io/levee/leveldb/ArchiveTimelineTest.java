@@ -50,6 +50,7 @@ final class ArchiveTimelineTest extends ArchiveCase {
     close();
 
     assertThat(ids()).hasSize(2);
+    Files.createFile(report().timelines().getFirst().retirementFile());
     assertThat(assertReplays(RestorePoint.NEWEST)).isEqualTo(reused);
     DurableFiles.deleteTree(restored);
     assertRefused(
@@ -111,8 +112,8 @@ final class ArchiveTimelineTest extends ArchiveCase {
     long last = send(2);
     archived();
 
-    await().ignoreExceptions().untilAsserted(() -> assertReplays(abandoned));
-    await().ignoreExceptions().until(() -> assertReplays(RestorePoint.NEWEST) == last);
+    assertReplays(RestorePoint.ofCommit(abandoned).onTimeline(ids().get(0)));
+    assertThat(assertReplays(RestorePoint.NEWEST.onTimeline(ids().get(1)))).isEqualTo(last);
   }
 
   @Test
@@ -161,6 +162,6 @@ final class ArchiveTimelineTest extends ArchiveCase {
         "Several timelines",
         () -> StoreArchive.restore(archive, backup, RestorePoint.NEWEST));
     states.put(last, state);
-    assertThat(assertReplays(RestorePoint.at(lost))).isEqualTo(last);
+    assertThat(assertReplays(RestorePoint.at(lost).onTimeline(ids().get(0)))).isEqualTo(last);
   }
 }

@@ -48,10 +48,6 @@ public final class ArchiveEnd {
    */
   public static String explain(RuntimeException failure, String bounds) {
     String line = ErrorLine.of(failure);
-    if (line.startsWith("Several timelines") || line.startsWith("No timeline")) {
-      return line + " Use --timeline ID.";
-    }
-
     return line.contains("can be reached is") || line.contains("A base backup starts")
         ? line + " Use " + bounds + " to stay within the commits that can be reached."
         : line;

@@ -75,6 +75,10 @@ public final class StatsCommand extends Subcommand {
     out.println("Disk      " + Plural.of(figures.diskBytes(), "byte"));
     if (figures.archive() != null) {
       out.println("Archive   " + figures.archive().text());
+      figures
+          .archive()
+          .timelines()
+          .forEach(line -> out.println("Timeline  " + PlainText.of(line.text())));
     }
     List.of(
             destinations("Queue", Kind.QUEUE),

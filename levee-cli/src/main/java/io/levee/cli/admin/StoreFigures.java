@@ -6,6 +6,10 @@ import io.levee.activemq.schema.JobEntry;
 import io.levee.cli.console.Plural;
 import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.archive.files.Catalog;
+import io.levee.leveldb.archive.files.Layout;
+import io.levee.leveldb.archive.write.ArchivePresence;
+import io.levee.leveldb.edit.ArchiveHint;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.DeadLetterRecord;
 import io.levee.leveldb.key.Keys;
@@ -29,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -112,7 +117,7 @@ public record StoreFigures(
           store
               .archiveStatus()
               .filter(status -> inspection.backup().isEmpty())
-              .map(ArchiveFigures::of)
+              .map(status -> ArchiveFigures.of(status, timelines(inspection)))
               .orElse(null),
           destinations.stream().mapToLong(DestinationFigures::messageCount).sum(),
           destinations.stream().mapToLong(DestinationFigures::messageBytes).sum(),
@@ -200,11 +205,41 @@ public record StoreFigures(
     return counts;
   }
 
+  record TimelineFigures(String id, String writer, boolean retired, long lastCommit) {
+    String text() {
+      return "%s to commit %d, written by %s%s"
+          .formatted(id, lastCommit, writer, retired ? " (retired)" : "");
+    }
+  }
+
+  private static List<TimelineFigures> timelines(Inspection inspection) {
+    Optional<String> archive = ArchiveHint.read(inspection.place().path());
+    if (archive.isEmpty()) {
+      return List.of();
+    }
+    String store = ArchivePresence.storeId(inspection.engine()).toString();
+    try {
+      return Layout.withTimeout(() ->
+          Catalog.outline(Path.of(archive.get(), store)).stream()
+              .map(line ->
+                  new TimelineFigures(
+                      line.id(), line.writer(), line.isRetired(), line.lastCommit()))
+              .toList());
+    } catch (IOException e) {
+      inspection
+          .place()
+          .warnings()
+          .accept("Cannot list the archive in " + archive.get() + ": " + e);
+      return List.of();
+    }
+  }
+
   /**
    * The JSON field {@code archive} of {@code levee stats}: the part of {@link ArchiveStatus} that a
    * store records with its last commit.
    *
    * @param missing whether the store cannot find its files, which is the only error that it records
+   * @param timelines those of this store and its copies in the archive; empty if it is out of reach
    */
   record ArchiveFigures(
       long archivedCommit,
@@ -212,16 +247,18 @@ public record StoreFigures(
       long lagMillis,
       long gaps,
       boolean restorable,
-      boolean missing) {
+      boolean missing,
+      List<TimelineFigures> timelines) {
 
-    static ArchiveFigures of(ArchiveStatus status) {
+    static ArchiveFigures of(ArchiveStatus status, List<TimelineFigures> timelines) {
       return new ArchiveFigures(
           status.archivedCommit(),
           status.lagCommits(),
           status.lagMillis(),
           status.gaps(),
           status.restorable(),
-          !status.error().isEmpty());
+          !status.error().isEmpty(),
+          timelines);
     }
 
     String text() {

@@ -117,9 +117,7 @@ record BackupReport(
         out.println(
             "Their transaction manager may have completed them since. See 'levee xa list'.");
       }
-      if (timeline != null) {
-        out.println("The new store is not archived until you give it an archive directory.");
-      }
+      out.println("If the original had an archive, the new store does not start without one.");
       out.println("Stop every client, and restart it once a broker runs on this store.");
     }
   }

@@ -15,7 +15,13 @@ record VerifiedArchive(
     String archive, boolean ok, long bytes, List<Timeline> timelines, List<String> faults) {
 
   record Timeline(
-      String id, String storeId, List<Range> restorable, List<ArchiveReport.Gap> gaps) {}
+      String id,
+      String storeId,
+      List<Range> restorable,
+      List<ArchiveReport.Gap> gaps,
+      String writer,
+      boolean retired,
+      String retirementFile) {}
 
   record Range(long firstCommit, String firstTime, long lastCommit, String lastTime) {}
 
@@ -38,7 +44,14 @@ record VerifiedArchive(
                     range.lastCommit(),
                     range.lastTime().toString()))
             .toList();
-    return new Timeline(timeline.id(), timeline.storeId().toString(), ranges, timeline.gaps());
+    return new Timeline(
+        timeline.id(),
+        timeline.storeId().toString(),
+        ranges,
+        timeline.gaps(),
+        timeline.writer(),
+        timeline.retired(),
+        timeline.retirementFile().toAbsolutePath().toString());
   }
 
   /** Commits and times are printed as {@code --until} takes them. */
@@ -47,8 +60,13 @@ record VerifiedArchive(
     out.println(
         PlainText.of(
             "The archive in %s %s (%s).".formatted(archive, state, Plural.of(bytes, "byte"))));
+    boolean ambiguous = timelines.stream().filter(timeline -> !timeline.retired()).count() > 1;
     for (Timeline timeline : timelines) {
       out.printf(Locale.ROOT, "%nTimeline %s of store %s%n", timeline.id(), timeline.storeId());
+      out.println(
+          "  Writer      "
+              + PlainText.of(timeline.writer())
+              + (timeline.retired() ? " (retired)" : ""));
       Map<Long, String> lines = new TreeMap<>();
       for (Range range : timeline.restorable()) {
         lines.put(
@@ -69,6 +87,11 @@ record VerifiedArchive(
       lines.values().forEach(out::println);
       if (timeline.restorable().isEmpty()) {
         out.println("  Nothing can be restored.");
+      }
+      if (ambiguous && !timeline.retired()) {
+        out.println(
+            "  If this writer will never run again, create the empty file "
+                + PlainText.of(timeline.retirementFile()));
       }
     }
     if (!ok) {

@@ -14,7 +14,8 @@ import java.util.Objects;
  *     7 days
  * @param maxBytes beyond this size the oldest history is deleted early, but never the last state
  *     that a timeline can restore. So it is if the archive shares a nearly full disk with the
- *     store. At least 1 MiB, or 0, the default, for no limit
+ *     store. A timeline that another store may still write is not counted or deleted. At least 1
+ *     MiB, or 0, the default, for no limit
  * @param maxBacklogBytes how much extra disk space the store uses for commits that are not yet
  *     archived. Beyond that, or when its disk runs low, the archive gets a gap. At least 1 MiB;
  *     default 1 GiB. A value below four times the store's {@code writeBufferBytes} counts as that

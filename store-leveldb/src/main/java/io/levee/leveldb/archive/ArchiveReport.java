@@ -1,5 +1,6 @@
 package io.levee.leveldb.archive;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -22,13 +23,25 @@ public record ArchiveReport(List<Timeline> timelines, long bytes, List<String> f
 
   /**
    * One history of a store. A restored store starts a new one, and so does a copy of a store's
-   * files that goes its own way.
+   * files.
    *
    * @param id selects it in a {@link RestorePoint}
    * @param restorable in commit order
    * @param gaps the commits that the store could not archive
+   * @param writer names the broker or store that wrote it last, with its directory and host. It is
+   *     "an unknown writer" if that was a release before 3.0
+   * @param retired whether an operator has stated that the writer will never run again. Only then
+   *     does another store's retention delete it, or a restore pass it over
+   * @param retirementFile the empty file to create for that statement
    */
-  public record Timeline(String id, UUID storeId, List<Range> restorable, List<Gap> gaps) {
+  public record Timeline(
+      String id,
+      UUID storeId,
+      List<Range> restorable,
+      List<Gap> gaps,
+      String writer,
+      boolean retired,
+      Path retirementFile) {
 
     /** Copies the lists. */
     public Timeline {

@@ -10,8 +10,8 @@ import java.util.OptionalLong;
  *
  * @param commit the last commit to include
  * @param time the state stops before the first commit that is later than this, by the store's clock
- * @param timeline the {@linkplain ArchiveReport.Timeline#id id} of a timeline. It is needed only if
- *     several match
+ * @param timeline the {@linkplain ArchiveReport.Timeline#id id} of a timeline. It is needed if
+ *     several match, or if several are not {@linkplain ArchiveReport.Timeline#retired retired}
  */
 public record RestorePoint(OptionalLong commit, Optional<Instant> time, Optional<String> timeline) {
 

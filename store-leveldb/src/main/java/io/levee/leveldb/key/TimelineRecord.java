@@ -14,9 +14,19 @@ import java.util.stream.LongStream;
  *   progress: archived commit u64, archived-at u64, gaps u32, restorable u8 (0, 1)
  *   absent in a record of 1.1.0:
  *             directory u32, newest run u64, flags u8 (01 missing, 02 unchecked, 04 needs a base)
+ *   absent if it is 0, as in a record of 2.0.0:
+ *             writer u32
  * </pre>
+ *
+ * @param writer tells the store or cluster that writes the timeline from a copy of its files
  */
-public record TimelineRecord(Run run, Commit commit, Progress progress) {
+public record TimelineRecord(Run run, Commit commit, Progress progress, int writer) {
+
+  /** The writer in a record of an earlier release. The next opening continues the timeline. */
+  public static final int ANY_WRITER = 0;
+
+  /** The writer of a restored or repaired store. The next opening begins a timeline. */
+  private static final int NO_WRITER = 1;
 
   /** The name of its {@link Keys#store} key. */
   public static final String NAME = "timeline";
@@ -135,28 +145,30 @@ public record TimelineRecord(Run run, Commit commit, Progress progress) {
     return new TimelineRecord(
         new Run(random.nextInt(), commitNumber + 1, link, random.nextInt()),
         new Commit(commitNumber, nowMillis, link, link),
-        new Progress(commitNumber, nowMillis, 0, false));
+        new Progress(commitNumber, nowMillis, 0, false),
+        NO_WRITER);
   }
 
   /** The stored form under {@code key}. */
   public byte[] toBytes(byte[] key) {
-    return new FieldWriter(88)
-        .u32(run.timeline())
-        .u64(run.firstCommit())
-        .u32(run.previousLink())
-        .u32(run.id())
-        .u64(commit.number())
-        .u64(commit.timeMillis())
-        .u32(commit.previousLink())
-        .u32(commit.link())
-        .u64(progress.archivedCommit())
-        .u64(progress.archivedAtMillis())
-        .u32(progress.gaps())
-        .u8(progress.restorable() ? 1 : 0)
-        .u32(progress.location().directory())
-        .u64(progress.location().newestRun())
-        .u8(progress.flags())
-        .sealed(key);
+    FieldWriter out =
+        new FieldWriter(92)
+            .u32(run.timeline())
+            .u64(run.firstCommit())
+            .u32(run.previousLink())
+            .u32(run.id())
+            .u64(commit.number())
+            .u64(commit.timeMillis())
+            .u32(commit.previousLink())
+            .u32(commit.link())
+            .u64(progress.archivedCommit())
+            .u64(progress.archivedAtMillis())
+            .u32(progress.gaps())
+            .u8(progress.restorable() ? 1 : 0)
+            .u32(progress.location().directory())
+            .u64(progress.location().newestRun())
+            .u8(progress.flags());
+    return (writer == ANY_WRITER ? out : out.u32(writer)).sealed(key);
   }
 
   /** Reads the stored form. */
@@ -177,7 +189,8 @@ public record TimelineRecord(Run run, Commit commit, Progress progress) {
     } else if (progress.restorable() || progress.gaps() > 0) {
       progress = progress.withLocation(new Location(Location.UNKNOWN, 0));
     }
-    return new TimelineRecord(run, commit, progress).checked();
+    int writer = in.remaining() > 0 ? in.u32() : ANY_WRITER;
+    return new TimelineRecord(run, commit, progress, writer).checked();
   }
 
   private TimelineRecord checked() {

@@ -162,7 +162,8 @@ final class RecordSamples {
               new TimelineRecord(
                       new TimelineRecord.Run(1, 2, 3, 4),
                       new TimelineRecord.Commit(9, 6, 7, 8),
-                      new TimelineRecord.Progress(5, 6, 1, true))
+                      new TimelineRecord.Progress(5, 6, 1, true),
+                      -9)
                   .toBytes(KEY)),
           of(
               TopicProducerRecord.class,

@@ -192,6 +192,22 @@ final class ArchivedBrokerTest {
   }
 
   @Test
+  void aRenamedBrokerContinuesItsTimelineUnderTheNewName() throws Exception {
+    for (String name : List.of("before", "after")) {
+      LeveePersistenceAdapter adapter = archiving();
+      BrokerService broker = broker(adapter);
+      broker.setBrokerName(name);
+      broker.start();
+      send(broker, "", List.of(name));
+      archived(adapter);
+      broker.stop();
+
+      assertThat(onlyTimeline().writer()).startsWith("broker '" + name + "' in ");
+    }
+    assertThat(messagesAt(RestorePoint.NEWEST)).isEqualTo(2);
+  }
+
+  @Test
   void aStandbyArchivesWhatTheActiveBrokerCouldNot() throws Exception {
     Path disk = Files.createDirectory(root.resolve("disk"));
     mount(disk);

@@ -45,6 +45,16 @@ public final class Catalog {
     return timelines;
   }
 
+  /**
+   * Returns one store's timelines quickly. They have their ids, writers and last commits, but not
+   * all their files.
+   */
+  public static List<Timeline> outline(Path store) throws IOException {
+    return join(store, listRuns(store, Set.of(), 1)).stream()
+        .filter(line -> !line.isEmpty())
+        .toList();
+  }
+
   /** Returns one store's timelines. One of them has {@code own}, even if that has no file yet. */
   public static List<Timeline> readStore(Path store, Run own, Set<Path> unusable)
       throws IOException {
@@ -60,21 +70,22 @@ public final class Catalog {
    * may be left out, and would look like missing files.
    */
   private static List<RunFiles> runsOf(Path store, Set<Path> unusable) throws IOException {
-    List<RunFiles> runs = listRuns(store, unusable);
+    List<RunFiles> runs = listRuns(store, unusable, Integer.MAX_VALUE);
     while (runs.stream()
         .flatMap(run -> run.bases.stream())
         .anyMatch(base -> Files.notExists(base.path()))) {
-      runs = listRuns(store, unusable);
+      runs = listRuns(store, unusable, Integer.MAX_VALUE);
     }
     return runs;
   }
 
-  private static List<RunFiles> listRuns(Path store, Set<Path> unusable) throws IOException {
+  private static List<RunFiles> listRuns(Path store, Set<Path> unusable, int maxHours)
+      throws IOException {
     List<RunFiles> runs = new ArrayList<>();
     for (Path directory : Layout.list(store)) {
       Optional<Run> run = Layout.parseRun(directory);
       if (run.isPresent()) {
-        runs.add(new RunFiles(run.get(), directory, unusable));
+        runs.add(new RunFiles(run.get(), directory, unusable, maxHours));
       }
     }
     return runs;

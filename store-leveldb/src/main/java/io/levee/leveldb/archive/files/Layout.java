@@ -15,6 +15,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 
 /**
@@ -24,6 +29,8 @@ import java.util.regex.Matcher;
  *   STORE-ID/                              one store, and its temporary files
  *     TIMELINE-FIRST.afresh                empty; the runs before FIRST were given up elsewhere
  *     TIMELINE-FIRST-PREVIOUS_LINK-RUN/    one run: its bases' manifests and its gaps
+ *       writer                             names the store that wrote it, for an operator
+ *       LAST.retired                       empty; nothing writes the timeline after that commit
  *       base-FIRST/                        the pieces of a base
  *       2026-01-31T12/                     the commit files of an hour, in UTC
  * </pre>
@@ -33,7 +40,12 @@ public final class Layout {
   /** Ends the name of a file that is still being written. */
   public static final String TEMPORARY = ".tmp";
 
+  /** The file that names the writer of a run. Earlier releases wrote none. */
+  public static final String WRITER = "writer";
+
   static final String PIECES = "base-";
+
+  private static final int ANSWER_SECONDS = 5;
 
   private static final DateTimeFormatter HOUR =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -101,6 +113,22 @@ public final class Layout {
           : List.of();
     } catch (NoSuchFileException gone) {
       return List.of();
+    }
+  }
+
+  /** Runs a short read for a caller that must not hang with the archive's disk. */
+  public static <T> T withTimeout(Callable<T> read) throws IOException {
+    FutureTask<T> task = new FutureTask<>(read);
+    Thread.ofPlatform().daemon().name("levee-archive-search").start(task);
+    try {
+      return task.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+    } catch (TimeoutException e) {
+      throw new IOException("its disk has not responded for " + ANSWER_SECONDS + " s", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
     }
   }
 }

@@ -1,8 +1,11 @@
 package io.levee.leveldb.archive.files;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.levee.leveldb.archive.files.ArchiveFile.Kind;
 import io.levee.leveldb.key.TimelineRecord.Run;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -10,11 +13,14 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** The listing of one run's directory. */
 final class RunFiles {
+
+  private static final int MAX_WRITER_BYTES = 1_000;
 
   final Run run;
   final Path directory;
@@ -34,6 +40,11 @@ final class RunFiles {
 
   /** Files in {@code unusable} are listed as {@link #damaged}. */
   RunFiles(Run run, Path directory, Set<Path> unusable) throws IOException {
+    this(run, directory, unusable, Integer.MAX_VALUE);
+  }
+
+  /** Lists the commit files of only the newest {@code maxHours}. */
+  RunFiles(Run run, Path directory, Set<Path> unusable, int maxHours) throws IOException {
     this.run = run;
     this.directory = directory;
     lastCommit = run.firstCommit() - 1;
@@ -44,12 +55,30 @@ final class RunFiles {
       }
     }
     bases.forEach(base -> baseStarts.add(base.first()));
+    List<Path> hours = new ArrayList<>();
     for (Path entry : Layout.list(directory)) {
       if (entry.getFileName().toString().startsWith(Layout.PIECES)) {
         pieceDirectories.add(entry);
-      } else {
-        addHour(listGrowing(entry), unusable);
+      } else if (!Files.isRegularFile(entry)) {
+        hours.add(entry);
       }
+    }
+    for (Path hour : hours.subList(Math.max(0, hours.size() - maxHours), hours.size())) {
+      addHour(listGrowing(hour), unusable);
+    }
+  }
+
+  /** Empty if an earlier release wrote the run. */
+  Optional<String> writer() {
+    Path file = directory.resolve(Layout.WRITER);
+    if (!Files.isRegularFile(file)) {
+      return Optional.empty();
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return Optional.of(new String(in.readNBytes(MAX_WRITER_BYTES), UTF_8).strip())
+          .filter(name -> !name.isEmpty());
+    } catch (IOException e) {
+      return Optional.of("an unknown writer (" + e + ")");
     }
   }
 

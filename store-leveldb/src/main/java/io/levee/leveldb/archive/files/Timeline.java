@@ -1,6 +1,7 @@
 package io.levee.leveldb.archive.files;
 
 import io.levee.leveldb.key.TimelineRecord.Run;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,6 +50,7 @@ public final class Timeline {
   private final List<Span> spans;
   private final List<ArchiveFile> losses;
   private final List<Range> ranges;
+  private final boolean retired;
 
   Timeline(Path store, String id, List<RunFiles> runs) {
     this.store = store;
@@ -60,6 +62,7 @@ public final class Timeline {
             .sorted(ArchiveFile.ORDER)
             .toList();
     ranges = findRanges();
+    retired = !isEmpty() && Files.exists(retirementFile());
   }
 
   private <T> Stream<T> all(Function<RunFiles, List<T>> part) {
@@ -76,6 +79,36 @@ public final class Timeline {
 
   public boolean contains(Run run) {
     return runs.stream().anyMatch(files -> files.run.equals(run));
+  }
+
+  private RunFiles lastWrittenRun() {
+    return runs.reversed().stream().filter(run -> !run.isEmpty()).findFirst().orElseThrow();
+  }
+
+  /** Names the store that wrote it last, for an operator. It must not be empty. */
+  public String writer() {
+    return lastWrittenRun().writer().orElse("an unknown writer");
+  }
+
+  /**
+   * The file with which an operator states that the writer is gone for good. It names the last
+   * commit, so a further commit voids it, also in a copy of the archive.
+   */
+  public Path retirementFile() {
+    RunFiles last = lastWrittenRun();
+    return last.directory.resolve(ArchiveFile.number(last.lastCommit) + ".retired");
+  }
+
+  public boolean isRetired() {
+    return retired;
+  }
+
+  /**
+   * Whether {@code other} continues the same run as this one does, as a disk image of the store
+   * would. Nothing then tells whose the earlier runs are.
+   */
+  public boolean sharesPastWith(Timeline other) {
+    return runs.stream().skip(1).anyMatch(files -> other.isRivalOf(files.run));
   }
 
   /** Whether it has forked off where {@code run} begins. */

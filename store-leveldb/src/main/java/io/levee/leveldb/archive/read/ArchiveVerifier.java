@@ -117,7 +117,15 @@ public final class ArchiveVerifier {
               .filter(Timeline.Hole::isGap)
               .map(hole -> new ArchiveReport.Gap(hole.first(), hole.last()))
               .toList();
-      reported.add(new ArchiveReport.Timeline(timeline.id(), timeline.storeId(), ranges, gaps));
+      reported.add(
+          new ArchiveReport.Timeline(
+              timeline.id(),
+              timeline.storeId(),
+              ranges,
+              gaps,
+              timeline.writer(),
+              timeline.isRetired(),
+              timeline.retirementFile()));
       sentences.addAll(faultsOf(timeline));
     }
     return new ArchiveReport(reported, totalBytes, sentences);

@@ -212,6 +212,11 @@ public final class Replay {
                 corrupt ? DAMAGE_ADVICE : ""));
   }
 
+  /** The last commit of the state. */
+  public long commit() {
+    return commit;
+  }
+
   /** The manifest of the base. */
   public BackupManifest manifest() {
     return base.manifest();

@@ -9,7 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Finds the timeline that a restore point means, and never guesses between two. */
+/**
+ * Finds the timeline that a restore point means, and never guesses between two. While several may
+ * still be written, no time or commit number says which one is meant.
+ */
 public final class TimelineChoice {
 
   private TimelineChoice() {}
@@ -17,17 +20,20 @@ public final class TimelineChoice {
   /** Throws {@code DIRECTORY} unless exactly one of {@code all} fits. */
   public static Timeline of(Path archive, List<Timeline> all, RestorePoint point) {
     requireAny(archive, all);
+    List<Timeline> live = all.stream().filter(line -> !line.isRetired()).toList();
     List<Timeline> fitting;
     if (point.timeline().isPresent()) {
       fitting = all.stream().filter(line -> line.id().equals(point.timeline().get())).toList();
-    } else if (all.size() == 1) {
-      fitting = all;
+    } else if (all.size() == 1 || live.size() > 1) {
+      fitting = live.isEmpty() ? all : live;
     } else if (point.commit().isPresent()) {
       long commit = point.commit().getAsLong();
       fitting =
           all.stream()
               .filter(line -> line.firstCommit() <= commit && commit <= line.lastCommit())
               .toList();
+    } else if (!live.isEmpty() && live.getFirst().firstTimeMillis() <= millisOf(point)) {
+      fitting = live;
     } else {
       fitting = writtenAt(all, millisOf(point));
     }
@@ -67,8 +73,9 @@ public final class TimelineChoice {
     return new EngineException(
         EngineException.Code.DIRECTORY,
         fitting.isEmpty()
-            ? "No timeline in %s matches. It has %s.".formatted(archive, describe(all))
-            : "Several timelines in %s match: %s. Name one of them."
+            ? "No timeline in %s matches. It has %s. Use --timeline ID."
+                .formatted(archive, describe(all))
+            : "Several timelines in %s match: %s. Name one of them with --timeline ID, or with RestorePoint.onTimeline."
                 .formatted(archive, describe(fitting)));
   }
 
@@ -113,9 +120,10 @@ public final class TimelineChoice {
   private static String describe(List<Timeline> timelines) {
     return timelines.stream()
         .map(line ->
-            "%s (store %s, commits %d to %d, until %s)"
+            "%s (written by %s, store %s, commits %d to %d, until %s)"
                 .formatted(
                     line.id(),
+                    line.writer(),
                     line.storeId(),
                     line.firstCommit(),
                     line.lastCommit(),

@@ -1,5 +1,6 @@
 package io.levee.leveldb.archive.write;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -29,6 +30,7 @@ final class ArchiveDisk {
   private final Path directory;
   private final long reserveBytes;
   private volatile boolean restricted;
+  private String writer; // null until it is needed
 
   ArchiveDisk(ArchivedStore store, UUID storeId, long reserveBytes) {
     this.store = store;
@@ -64,8 +66,8 @@ final class ArchiveDisk {
       restricted = true;
     }
     requireRoom();
-    String writer = ArchiveFile.hex(store.stamper.run().id());
-    return new NewFile(directory.resolve(writer + "-" + purpose + Layout.TEMPORARY));
+    String run = ArchiveFile.hex(store.stamper.run().id());
+    return new NewFile(directory.resolve(run + "-" + purpose + Layout.TEMPORARY));
   }
 
   void write(String purpose, Path target, byte[] bytes) throws IOException {
@@ -144,7 +146,9 @@ final class ArchiveDisk {
 
   /** Synchronized with the rename, which may be about to use the directory. */
   synchronized void deleteIfEmpty(Path path) throws IOException {
-    if (Layout.list(path).isEmpty() && !presence.dependsOn(path)) {
+    Path name = path.resolve(Layout.WRITER);
+    if (Layout.list(path).stream().allMatch(name::equals) && !presence.dependsOn(path)) {
+      Files.deleteIfExists(name);
       Files.deleteIfExists(path);
     }
   }
@@ -152,6 +156,11 @@ final class ArchiveDisk {
   private synchronized void rename(Path file, Path target) throws IOException {
     presence.require();
     createBelow(directory, target.getParent());
+    Path name = ownRun().resolve(Layout.WRITER);
+    if (target.startsWith(ownRun()) && name.toFile().length() == 0) { // a crash may empty it
+      writer = writer == null ? WriterIdentity.describe(store.home) : writer;
+      Files.write(name, (writer + "\n").getBytes(UTF_8));
+    }
     Files.move(file, target, ATOMIC_MOVE);
   }
 

@@ -2,14 +2,20 @@ package io.levee.leveldb.archive.write;
 
 import static io.levee.leveldb.archive.write.ArchivedStore.log;
 
+import io.levee.engine.Engine;
 import io.levee.leveldb.archive.files.Layout;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.key.FormatRecord;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.TimelineRecord;
 import io.levee.leveldb.key.TimelineRecord.Location;
 import io.levee.leveldb.key.TimelineRecord.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Tells a store's archive from a bare mount point. The evidence is the directory of the newest run
@@ -17,7 +23,7 @@ import java.util.List;
  * may the current one, and a fresh start therefore leaves a mark that counts as a later run.
  * Thread-safe.
  */
-final class ArchivePresence {
+public final class ArchivePresence {
 
   /** The file with which an operator gives up the missing history. */
   private static final String START_AFRESH = "start-afresh";
@@ -32,16 +38,61 @@ final class ArchivePresence {
     this.store = store;
     this.progress = store.progress;
     this.directory = directory;
-    hash = Location.hash(directory.normalize().toString());
-    if (!isExpected()) {
+    hash = hashOf(directory);
+    if (!isAt(progress.current().location(), hash)) {
       progress.distrust();
     }
   }
 
-  /** Whether the store has archived to this directory before. */
+  private static int hashOf(Path directory) {
+    return Location.hash(directory.toAbsolutePath().normalize().toString());
+  }
+
+  private static boolean isAt(Location known, int hash) {
+    return known.directory() == hash || known.directory() == Location.UNKNOWN;
+  }
+
+  /**
+   * Returns why the store in {@code home} must not go on in {@code archive}: its history is
+   * elsewhere. Reads the archive's disk only if the path has changed, and changes nothing.
+   */
+  public static Optional<String> objection(Engine engine, Path home, Path archive) {
+    Path directory = archive.resolve(storeId(engine).toString());
+    TimelineRecord own = WriterIdentity.ownRecord(engine, home).orElse(null);
+    Location known = own == null ? Location.NONE : own.progress().location();
+    if (known.equals(Location.NONE) || isAt(known, hashOf(directory))) {
+      return Optional.empty();
+    }
+    Path request = archive.toAbsolutePath().resolve(START_AFRESH);
+    String problem = "does not hold it";
+    try {
+      if (Layout.withTimeout(
+          () ->
+              Files.exists(request)
+                  || Layout.list(directory).stream()
+                      .anyMatch(
+                          path -> isRunSince(path, own.run().timeline(), known.newestRun())))) {
+        return Optional.empty();
+      }
+    } catch (IOException e) {
+      problem = "cannot be read (" + e + ")";
+    }
+    return Optional.of(
+        ("the configured directory %s %s. Correct the path, or mount the disk to which the archive"
+                + " has moved. To begin a new archive there instead, create the empty file %s")
+            .formatted(archive, problem, request));
+  }
+
+  /** Returns the name of the store's directory in an archive. */
+  public static UUID storeId(Engine engine) {
+    byte[] key = Keys.store(FormatRecord.NAME);
+    return FormatRecord.fromBytes(key, engine.get(key).orElseThrow()).storeId();
+  }
+
+  /** Whether the store's files must be in this directory. A new path alone starts no archive. */
   boolean isExpected() {
-    int known = progress.current().location().directory();
-    return known == hash || known == Location.UNKNOWN;
+    Location known = progress.current().location();
+    return isAt(known, hash) || (store.stamper.continuesArchive() && !known.equals(Location.NONE));
   }
 
   /** Throws if the store's files are gone. */
@@ -85,15 +136,15 @@ final class ArchivePresence {
   }
 
   private boolean isRunSince(Path path, long firstCommit) {
-    return path.equals(markOf(firstCommit))
-        || Layout.parseRun(path)
-            .filter(run -> run.timeline() == store.stamper.run().timeline())
-            .filter(run -> run.firstCommit() >= firstCommit)
-            .isPresent();
+    return isRunSince(path, store.stamper.run().timeline(), firstCommit);
   }
 
-  private Path markOf(long firstCommit) {
-    return Layout.ofFreshStart(directory, store.stamper.run().timeline(), firstCommit);
+  private static boolean isRunSince(Path path, int timeline, long firstCommit) {
+    return path.equals(Layout.ofFreshStart(path.getParent(), timeline, firstCommit))
+        || Layout.parseRun(path)
+            .filter(run -> run.timeline() == timeline)
+            .filter(run -> run.firstCommit() >= firstCommit)
+            .isPresent();
   }
 
   /** Whether the archive would look gone without this directory. */
@@ -116,7 +167,8 @@ final class ArchivePresence {
       long next =
           Math.max(store.stamper.run().firstCommit(), progress.current().location().newestRun())
               + 1;
-      Files.write(markOf(next), new byte[0]);
+      Files.write(
+          Layout.ofFreshStart(directory, store.stamper.run().timeline(), next), new byte[0]);
       DurableFiles.sync(directory);
       progress.locate(hash, next);
       log.info("The archive in {} starts afresh, as {} asks.", store.archive, request);

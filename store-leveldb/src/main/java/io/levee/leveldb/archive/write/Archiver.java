@@ -7,8 +7,6 @@ import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.leveldb.commit.BatchStamps;
 import io.levee.leveldb.commit.Committer;
 import io.levee.leveldb.engine.log.LogHistory;
-import io.levee.leveldb.key.FormatRecord;
-import io.levee.leveldb.key.Keys;
 import io.levee.store.ArchiveStatus;
 import io.levee.store.StoreException;
 import java.nio.file.Path;
@@ -67,9 +65,13 @@ public final class Archiver {
             .orElseThrow(() ->
                 new IllegalArgumentException(
                     "An archive needs Levee's own engine, opened with the engineOptions() of the same store options."));
-    stamper = new Stamper(TimelineKey.read(engine), commitNumber, clock);
-    byte[] key = Keys.store(FormatRecord.NAME);
-    storeId = FormatRecord.fromBytes(key, engine.get(key).orElseThrow()).storeId();
+    stamper =
+        new Stamper(
+            WriterIdentity.ownRecord(engine, history.directory()),
+            commitNumber,
+            WriterIdentity.of(engine, history.directory()),
+            clock);
+    storeId = ArchivePresence.storeId(engine);
   }
 
   /** Refuses an archive in or above the store's directory, without touching the archive's disk. */

@@ -10,6 +10,7 @@ import io.levee.leveldb.archive.files.Layout;
 import io.levee.leveldb.archive.files.Span;
 import io.levee.leveldb.archive.files.Timeline;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,8 @@ import java.util.stream.Stream;
 
 /**
  * Deletes the oldest history of one store, by age and by size. It reads a base back before it
- * deletes what that base replaces. It never touches another store's files.
+ * deletes what that base replaces. It touches only the store's own timeline and retired ones: no
+ * time and no name tells a writer that is gone from one that is quiet.
  */
 final class Pruner {
 
@@ -45,6 +47,7 @@ final class Pruner {
   private final ArchiveDisk disk;
   private final ArchiveOptions options;
   private final Set<Path> unusable;
+  private final Set<String> reported = new HashSet<>();
   private boolean warned;
 
   Pruner(ArchivedStore store, ArchiveDisk disk, ArchiveOptions options, Set<Path> unusable) {
@@ -61,13 +64,11 @@ final class Pruner {
    * @param unfinished the pieces of the base that this store is about to complete
    */
   void prune(
-      List<Timeline> timelines,
-      Timeline own,
-      Optional<ArchiveFile> newest,
-      Optional<Path> unfinished)
+      List<Timeline> all, Timeline own, Optional<ArchiveFile> newest, Optional<Path> unfinished)
       throws IOException {
     long now = store.clock.millis();
     long expired = now - options.retentionMillis();
+    List<Timeline> timelines = prunable(all, own);
     deleteLeftovers(timelines, unfinished, now);
     long owed = disk.bytesOwedToStore();
     long overLimit = options.maxBytes() > 0 ? sizeOf(timelines) - options.maxBytes() : 0;
@@ -98,7 +99,10 @@ final class Pruner {
     // Until this timeline began, the last state of an older one was the store's.
     boolean replaced = newest.isPresent() && (own.firstTimeMillis() <= expired || excess > 0);
     for (Timeline timeline : timelines) {
-      if (!timeline.equals(own) && replaced && isAbandoned(timeline, expired)) {
+      if (!timeline.equals(own)
+          && replaced
+          && timeline.isRetired()
+          && timeline.lastTimeMillis() <= expired) {
         verify(own, newest.orElseThrow());
         deleteBefore(timeline, Long.MAX_VALUE);
         for (Path run : timeline.runDirectories()) {
@@ -107,6 +111,34 @@ final class Pruner {
       }
     }
     warnOfSize(overLimit > 0 && excess > 0);
+  }
+
+  /** Also tells the operator once of each timeline that stays. */
+  private List<Timeline> prunable(List<Timeline> all, Timeline own) throws IOException {
+    if (own.isRetired() && Files.deleteIfExists(own.retirementFile())) {
+      log.warn("Deleted {}, because this store still writes that timeline.", own.retirementFile());
+    }
+    List<Timeline> prunable = new ArrayList<>(all);
+    for (Timeline other : all) {
+      if (other.equals(own) || other.isEmpty() || other.isRetired()) {
+        continue;
+      }
+      prunable.remove(other);
+      boolean shared = own.sharesPastWith(other);
+      if (shared) {
+        prunable.remove(own);
+      }
+      if (reported.add(other.id())) {
+        log.warn(
+            "The archive in {} also has timeline {}, which {} may still write. Nothing is deleted from {}, and a restore needs --timeline. If that store will never run again, create the empty file {}",
+            store.archive,
+            other.id(),
+            PlainText.of(other.writer()),
+            shared ? "it or from this store's, because they share their past" : "it",
+            other.retirementFile());
+      }
+    }
+    return prunable;
   }
 
   /** A time in the future is from a wrong clock, and must not keep everything after it for ever. */
@@ -146,16 +178,6 @@ final class Pruner {
       }
     }
     return cuts;
-  }
-
-  /** The base of an idle store has an old commit, so the time of its writing counts too. */
-  private static boolean isAbandoned(Timeline timeline, long expired) throws IOException {
-    if (timeline.isEmpty() || timeline.lastTimeMillis() > expired) {
-      return false;
-    }
-    List<ArchiveFile> bases = timeline.bases();
-    return bases.isEmpty()
-        || Files.getLastModifiedTime(bases.getLast().path()).toMillis() <= expired;
   }
 
   private void verify(Timeline timeline, ArchiveFile base) throws IOException {

@@ -16,6 +16,8 @@ final class Stamper implements BatchStamps {
 
   private final InstantSource clock;
   private final Run run;
+  private final int writer;
+  private final boolean continuesArchive;
   private final Commit start;
   private final ArchiveProgress progress;
   private volatile Commit latest;
@@ -25,7 +27,8 @@ final class Stamper implements BatchStamps {
    * Continues the timeline of {@code stored}. If that is older than {@code commitNumber}, the store
    * has been written without its archive, and those commits become a gap.
    */
-  Stamper(Optional<TimelineRecord> stored, long commitNumber, InstantSource clock) {
+  Stamper(Optional<TimelineRecord> stored, long commitNumber, int writer, InstantSource clock) {
+    this.writer = writer;
     this.clock = clock;
     Random random = new SecureRandom();
     Optional<TimelineRecord> past = stored.filter(last -> last.commit().number() <= commitNumber);
@@ -41,7 +44,9 @@ final class Stamper implements BatchStamps {
             past.map(TimelineRecord::progress)
                 .orElseGet(() -> new Progress(commitNumber, now(), 0, false)));
     latest = start;
-    written = current.map(TimelineRecord::progress).orElse(null);
+    continuesArchive = current.isPresent();
+    written =
+        current.filter(last -> last.writer() == writer).map(TimelineRecord::progress).orElse(null);
   }
 
   private long now() {
@@ -67,7 +72,8 @@ final class Stamper implements BatchStamps {
 
   private void put(Batch batch, Commit commit) {
     Progress now = progress.current();
-    batch.put(TimelineKey.BYTES, new TimelineRecord(run, commit, now).toBytes(TimelineKey.BYTES));
+    batch.put(
+        TimelineKey.BYTES, new TimelineRecord(run, commit, now, writer).toBytes(TimelineKey.BYTES));
     written = now;
   }
 
@@ -76,6 +82,11 @@ final class Stamper implements BatchStamps {
     Progress last = written;
     Progress now = progress.current();
     return last == null || !last.equals(now.at(now.archivedCommit(), last.archivedAtMillis()));
+  }
+
+  /** Whether the last opening archived too, and on the same timeline. */
+  boolean continuesArchive() {
+    return continuesArchive;
   }
 
   Run run() {

@@ -8,6 +8,7 @@ import io.levee.store.ArchiveStatus;
 import io.levee.store.StoreException;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** Reads the {@link TimelineRecord}. A damaged one counts as missing, which costs a new base. */
 public final class TimelineKey {
@@ -16,9 +17,19 @@ public final class TimelineKey {
 
   private TimelineKey() {}
 
-  /** Whether a restore must leave this key out, so that the store starts a new timeline. */
+  /** Whether {@code key} is the record's, which no base and no commit file holds. */
   public static boolean is(byte[] key) {
     return Arrays.equals(key, BYTES);
+  }
+
+  /** Whether {@code value} is the record of that commit. */
+  public static boolean isStampOf(byte[] value, long commitNumber) {
+    return decode(value).filter(stored -> stored.commit().number() == commitNumber).isPresent();
+  }
+
+  /** Reports the record of a restored store, which needs an archive and begins a timeline. */
+  public static void expectArchive(long commit, long nowMillis, BiConsumer<byte[], byte[]> target) {
+    target.accept(BYTES.clone(), TimelineRecord.newTimeline(commit, nowMillis).toBytes(BYTES));
   }
 
   static Optional<TimelineRecord> decode(byte[] value) {
@@ -35,7 +46,7 @@ public final class TimelineKey {
 
   /** Whether that commit was the last one to be written for an archive. */
   public static boolean isStamped(Engine engine, long commitNumber) {
-    return read(engine).filter(stored -> stored.commit().number() == commitNumber).isPresent();
+    return engine.get(BYTES).filter(value -> isStampOf(value, commitNumber)).isPresent();
   }
 
   /** The status as of the last batch, or empty if that was written without an archive. */

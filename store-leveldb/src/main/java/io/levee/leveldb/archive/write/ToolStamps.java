@@ -25,6 +25,8 @@ public final class ToolStamps {
             .service(LogHistory.class)
             .flatMap(kept -> TimelineKey.read(engine))
             .filter(stamp -> stamp.commit().number() == commitNumber);
-    return last.isPresent() ? new Stamper(last, commitNumber, clock) : BatchStamps.NONE;
+    return last.isPresent()
+        ? new Stamper(last, commitNumber, last.get().writer(), clock)
+        : BatchStamps.NONE;
   }
 }

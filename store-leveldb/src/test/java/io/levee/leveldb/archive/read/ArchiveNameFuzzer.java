@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  */
 public final class ArchiveNameFuzzer {
 
-  /** Two bases with a gap between them, overlapping files, and a second timeline. */
+  /** Two bases with a gap between them, overlapping files, and a timeline that replaced it. */
   private static final SampleArchive SAMPLE =
       new SampleArchive()
           .run(1, 2)
@@ -35,6 +35,7 @@ public final class ArchiveNameFuzzer {
           .gap(5, 6)
           .base(6)
           .commits(7, 8)
+          .retiredAt(8)
           .run(2, 10)
           .base(9);
 

@@ -120,6 +120,11 @@ final class SampleArchive {
     return this;
   }
 
+  SampleArchive retiredAt(int last) {
+    files.put(run + "%012d.retired".formatted(last), new byte[0]);
+    return this;
+  }
+
   Path writeTo(Path archive) throws IOException {
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       Path path = archive.resolve(file.getKey());

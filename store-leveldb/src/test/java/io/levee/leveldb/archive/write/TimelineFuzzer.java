@@ -31,7 +31,9 @@ public final class TimelineFuzzer {
 
   private static void resume(TimelineRecord stored) {
     long commit = stored.commit().number();
-    Stamper stamper = new Stamper(Optional.of(stored), commit, InstantSource.fixed(Instant.EPOCH));
+    Stamper stamper =
+        new Stamper(
+            Optional.of(stored), commit, stored.writer(), InstantSource.fixed(Instant.EPOCH));
     long archived = stamper.progress().archivedCommit();
     check(archived <= commit, "new commits count as archived");
     for (long first : List.of(archived + 1, stored.run().firstCommit())) {
@@ -51,7 +53,8 @@ public final class TimelineFuzzer {
         new TimelineRecord(
                 new Run(1, 2, 3, 4),
                 new Commit(commit, 6, 7, 8),
-                new Progress(archivedCommit, 6, 1, true))
+                new Progress(archivedCommit, 6, 1, true),
+                -9)
             .toBytes(TimelineKey.BYTES);
     return Arrays.copyOf(stored, stored.length - Integer.BYTES);
   }

@@ -12,6 +12,7 @@ import io.levee.store.Destination;
 import io.levee.store.cluster.Verification;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -63,6 +64,53 @@ final class ArchivedNodeTest {
       cluster.admin().transfer(follower.id(), TestBroker.LIMIT);
       assertThat(cluster.awaitActiveAmong(List.of(follower)).adapter().archiveStatus()).isEmpty();
     }
+  }
+
+  @Test
+  void aClusterChangesAndEndsItsArchiveWithOneFileEach() throws Exception {
+    Path first = root.resolve("first");
+    Path second = root.resolve("second");
+    try (TestCluster cluster = BrokerSetups.cluster(root, "a", "b")) {
+      restart(cluster, first.toString());
+      awaitArchived(cluster);
+      TestBroker follower = cluster.others(cluster.awaitLeader()).get(0);
+      follower.stop();
+
+      follower.withLevee(adapter -> adapter.setArchiveDirectory(second.toString()));
+      assertThatThrownBy(follower::start).hasStackTraceContaining(second + "/start-afresh");
+      assertThat(second).doesNotExist();
+      Files.createFile(Files.createDirectory(second).resolve("start-afresh"));
+      restart(cluster, second.toString());
+      awaitArchived(cluster);
+      assertThat(second.resolve("start-afresh")).doesNotExist();
+
+      for (String id : List.of("a", "b")) {
+        Files.createFile(cluster.node(id).directory().resolve("levee.archive-off"));
+      }
+      TestBroker leader = restart(cluster, "");
+      assertThat(leader.adapter().archiveStatus()).isEmpty();
+      assertThat(leader.directory().resolve("levee.archive-off")).doesNotExist();
+    }
+  }
+
+  private static TestBroker restart(TestCluster cluster, String archive) throws Exception {
+    for (String id : List.of("a", "b")) {
+      cluster.node(id).stop();
+    }
+    return cluster
+        .each(node -> node.withLevee(adapter -> adapter.setArchiveDirectory(archive)))
+        .start()
+        .awaitLeader();
+  }
+
+  /** Also waits until every node knows where the archive is. */
+  private static void awaitArchived(TestCluster cluster) throws Exception {
+    LevelDbMessageStore store =
+        (LevelDbMessageStore)
+            AdapterInternals.handle(cluster.awaitLeader().adapter()).gate().unguarded();
+    assertThat(store.awaitArchived(TestBroker.LIMIT)).isTrue();
+    store.declare(Destination.queue("after-" + store.status().commitNumber()));
+    cluster.awaitCaughtUp();
   }
 
   @Test

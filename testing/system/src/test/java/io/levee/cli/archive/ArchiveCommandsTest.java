@@ -40,7 +40,7 @@ final class ArchiveCommandsTest extends ArchivedStoreCase {
         .contains(
             "Commit   " + newest,
             "Time     " + clock.instant(),
-            "not archived until",
+            "does not start without one",
             "In doubt 1 XA branch\n    " + BranchStore.branch(1));
     assertThat(browse(root.resolve("newest"), "orders")).containsExactly("one", "two");
     int number = 0;
@@ -170,6 +170,28 @@ final class ArchiveCommandsTest extends ArchivedStoreCase {
     assertThat(fail(Exit.FAILED, "restore", archive, root.resolve("new"), "--until", both))
         .contains("Several timelines", old, "--timeline ID");
     assertThat(browse(archive, "orders", "--timeline", old)).containsExactly("shared", "old");
+    for (Object[] command :
+        List.of(
+            new Object[] {"restore", archive, root.resolve("new")},
+            new Object[] {"export", archive, root.resolve("new")},
+            new Object[] {"browse", archive, "orders"})) {
+      assertThat(fail(Exit.FAILED, command))
+          .contains("in " + live, "in " + restored, "--timeline ID");
+    }
+    JsonNode listed = json("backup", "--verify", archive).at("/timelines/0");
+    Path retirement = Path.of(listed.get("retirementFile").asText());
+    assertThat(listed.get("writer").asText()).startsWith("the store in " + live + " on ");
+    assertThat(succeed("backup", "--verify", archive).text())
+        .containsSubsequence(old, "Writer      the store in " + live, "empty file " + retirement);
+
+    Files.createFile(retirement);
+    assertThat(succeed("stats", restored).out())
+        .anyMatch(line -> line.matches("Timeline  " + old + " .*" + live + " on .*\\(retired\\)"))
+        .anyMatch(
+            line -> line.contains("to commit " + both + ", written by the store in " + restored));
+    assertThat(json("stats", restored).at("/archive/timelines").findValuesAsText("writer"))
+        .hasSize(2)
+        .contains(listed.get("writer").asText());
     Result newest = succeed("browse", archive, "orders");
     assertThat(newest.text()).contains("body: shared", "body: new").doesNotContain("body: old");
     assertThat(newest.err())
