@@ -2,6 +2,7 @@ package io.levee.leveldb;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.damage.LeftOut;
 import io.levee.leveldb.engine.backup.BackupManifest;
 import io.levee.leveldb.engine.backup.BackupWriter;
 import io.levee.leveldb.engine.backup.ContentAddressedPiece;
@@ -28,8 +29,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -45,6 +48,10 @@ final class BackupRun implements Snapshot.Receiver {
   private final ProgressListener progress;
   private final List<PieceId> pieces = new ArrayList<>();
   private final IncompleteMigration migration;
+
+  /** By the name of the piece, also for those of the previous backup. */
+  private final Map<String, List<String>> leftOut = new HashMap<>();
+
   private FormatRecord format;
   private HeadRecord head;
   private long expectedBytes;
@@ -107,7 +114,8 @@ final class BackupRun implements Snapshot.Receiver {
     }
     try (BackupWriter writer = BackupWriter.open(destination, original)) {
       BackupRun run = new BackupRun(destination, writer, migration, progress);
-      run.copy(source.snapshot(), writer.verifyPieces(progress, warnings));
+      run.copy(source.snapshot(), writer.verifyPieces(progress, warnings, run::noteLeftOut));
+      run.pieces.forEach(piece -> warnings.addAll(run.leftOut.get(piece.name())));
       BackupManifest manifest =
           new BackupManifest(
               run.format.storeId(),
@@ -160,9 +168,12 @@ final class BackupRun implements Snapshot.Receiver {
       identify(piece);
     }
     piece.forEachEntry((key, value) -> {
-      requireSealed(key, value);
-      migration.refuseIfNoted(key, value);
+      if (LeftOut.warning(key, value).isEmpty()) {
+        requireSealed(key, value);
+        migration.refuseIfNoted(key, value);
+      }
     });
+    noteLeftOut(piece);
     try {
       copiedBytes += writer.add(piece);
     } catch (IOException e) {
@@ -177,6 +188,16 @@ final class BackupRun implements Snapshot.Receiver {
       identify(writer.read(piece));
     }
     count(piece);
+  }
+
+  private void noteLeftOut(ContentAddressedPiece piece) {
+    leftOut.put(piece.name(), leftOutOf(piece));
+  }
+
+  static List<String> leftOutOf(ContentAddressedPiece piece) {
+    List<String> warnings = new ArrayList<>();
+    piece.forEachEntry((key, value) -> LeftOut.warning(key, value).ifPresent(warnings::add));
+    return warnings;
   }
 
   private void count(PieceId piece) {

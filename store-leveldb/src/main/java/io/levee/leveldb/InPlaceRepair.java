@@ -51,6 +51,12 @@ public final class InPlaceRepair {
     return run(swap::install);
   }
 
+  /** Repairs a store that was just restored. Its backup has the originals, so they are deleted. */
+  void rebuildRestored(StoreOptions options) {
+    writeCopy(options, NameResolver.NONE, ProgressListener.NONE);
+    run(swap::installAndDiscard);
+  }
+
   /** Completes an interrupted {@link #install}, if there is one. Call it before every opening. */
   public Optional<Path> finishInterrupted() {
     return run(swap::finish);

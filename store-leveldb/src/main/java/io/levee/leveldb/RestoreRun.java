@@ -8,18 +8,23 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.archive.write.TimelineKey;
+import io.levee.leveldb.damage.LeftOut;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.StoreCopier;
 import io.levee.leveldb.engine.backup.BackupManifest;
 import io.levee.leveldb.engine.backup.BackupReader;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.ProgressListener;
+import io.levee.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -41,27 +46,40 @@ final class RestoreRun {
               backup,
               manifest,
               entries ->
-                  reader.forEachPiece("Restoring", progress, piece -> piece.forEachEntry((key, value) -> {
-  if (!TimelineKey.is(key)) {
-    entries.accept(key, value);
-  } else if (TimelineKey.isStampOf(value, manifest.commitNumber())) {
-    TimelineKey.expectArchive(manifest.commitNumber(), options.clock().millis(), entries);
-  }
-})),
+                  reader.forEachPiece(
+                      "Restoring",
+                      progress,
+                      piece ->
+                          piece.forEachEntry((key, value) -> {
+                            if (!TimelineKey.is(key)) {
+                              entries.accept(key, value);
+                            } else if (TimelineKey.isStampOf(value, manifest.commitNumber())) {
+                              TimelineKey.expectArchive(
+                                  manifest.commitNumber(), options.clock().millis(), entries);
+                            }
+                          })),
               directory,
               options);
       return BackupRun.info(manifest, manifest.bytes(), warnings);
     }
   }
 
-  /** Writes {@code entries}, as {@link StoreCopier#write} takes them, and returns warnings. */
+  /** Writes {@code changes}, as {@link StoreCopier#write} takes them, and returns warnings. */
   static List<String> write(
       Path source,
       BackupManifest manifest,
-      Consumer<BiConsumer<byte[], byte[]>> entries,
+      Consumer<BiConsumer<byte[], byte[]>> changes,
       Path directory,
       StoreOptions options)
       throws IOException {
+    Map<byte[], String> leftOut = new TreeMap<>(Arrays::compareUnsigned);
+    Consumer<BiConsumer<byte[], byte[]>> entries =
+        target ->
+            changes.accept((key, value) -> {
+              // A later commit of an archive may delete the message.
+              leftOut.compute(key, (same, old) -> LeftOut.warning(key, value).orElse(null));
+              target.accept(key, value);
+            });
     Path real = StoreCopier.requireEmpty(directory);
     EngineOptions given = options.engineOptions();
     // Any other index is the default wherever it runs.
@@ -85,7 +103,22 @@ final class RestoreRun {
     brokerIn(directory, manifest)
         .filter(name -> !name.isEmpty())
         .ifPresent(name -> note(name, real, warnings));
+    if (!leftOut.isEmpty()) {
+      warnings.addAll(leftOut.values());
+      rebuild(BrokerLayout.storeIn(directory), options, warnings);
+    }
     return warnings;
+  }
+
+  /** Takes what was left out off the counters and indexes. Without that the store still works. */
+  private static void rebuild(Path store, StoreOptions options, List<String> warnings) {
+    try {
+      new InPlaceRepair(store).rebuildRestored(options);
+    } catch (StoreException e) {
+      warnings.add(
+          "The restored store may still count what was left out. Run 'levee repair' on it. Cause: "
+              + e.getMessage());
+    }
   }
 
   private static void copy(

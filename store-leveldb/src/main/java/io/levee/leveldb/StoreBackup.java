@@ -7,6 +7,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.archive.files.Layout;
 import io.levee.leveldb.commit.EngineErrors;
+import io.levee.leveldb.damage.LeftOut;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
@@ -55,6 +56,9 @@ public final class StoreBackup {
    * backup has every commit that was confirmed before the call, and no part of a commit without the
    * rest. An application that has the store open calls {@link LevelDbMessageStore#backupTo}.
    *
+   * <p>An unreadable message that {@code levee skip} has set aside is left out, and named in the
+   * warnings. Any other damage fails the backup.
+   *
    * <p>A stopped store is only read, and cannot be opened for writing meanwhile. A running one is
    * reached through temporary files in its directory, so the caller needs write access there.
    *
@@ -94,8 +98,10 @@ public final class StoreBackup {
         listener -> {
           refuseArchive(backup);
           try (BackupReader reader = BackupReader.open(backup)) {
-            reader.forEachPiece("Verifying", listener, piece -> {});
-            return BackupRun.info(reader.manifest(), 0, List.of());
+            List<String> leftOut = new ArrayList<>();
+            reader.forEachPiece(
+                "Verifying", listener, piece -> leftOut.addAll(BackupRun.leftOutOf(piece)));
+            return BackupRun.info(reader.manifest(), 0, leftOut);
           }
         });
   }
@@ -107,7 +113,9 @@ public final class StoreBackup {
 
   /**
    * Verifies the backup and writes it as a closed store. The backup of a broker's store becomes a
-   * broker's directory, with the store in the subdirectory {@code store}. If the original had an archive, the new store needs one too, or one opening {@linkplain StoreOptions#withoutArchive without}.
+   * broker's directory, with the store in the subdirectory {@code store}. If the original had an
+   * archive, the new store needs one too, or one opening {@linkplain StoreOptions#withoutArchive
+   * without}.
    *
    * @param directory missing or empty
    * @param options how the new store's files are written; it can be opened with others. Unless they
@@ -192,10 +200,12 @@ public final class StoreBackup {
         visitor ->
             engine.scan(
                 ALL_KEYS,
-                (key, value) -> {
-                  requireOpen.run();
-                  return visitor.visit(key, value);
-                }),
+                new LeftOut(
+                    engine,
+                    (key, value) -> {
+                      requireOpen.run();
+                      return visitor.visit(key, value);
+                    })),
         () -> engine.approximateSizeBytes(ALL_KEYS),
         engine::usableDiskBytes,
         floorBytes);

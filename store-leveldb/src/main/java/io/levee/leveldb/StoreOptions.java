@@ -14,6 +14,7 @@ import io.levee.engine.IndexType;
 import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.leveldb.archive.write.TimelineKey;
 import io.levee.leveldb.commit.CommitSettings;
+import io.levee.leveldb.damage.LeftOut;
 import io.levee.leveldb.damage.RecordNames;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.OptionValues;
@@ -433,6 +434,7 @@ public final class StoreOptions {
             new ScrubOptions(
                 scrubIntervalMillis(), scrubBytesPerSecond(), clock(), StoreOptions::keyDescriber))
         .withLogRetention(archive().map(kept -> new TimelineKey.Retention(kept.maxBacklogBytes())))
+        .withBackupFilter(LeftOut::new)
         .withToleratesDamage(skipDamagedMessages());
   }
 

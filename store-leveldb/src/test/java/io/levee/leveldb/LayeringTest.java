@@ -122,6 +122,7 @@ class LayeringTest {
             .or(belongToAnyOf(StoreCheck.class, StoreRepair.class, InPlaceRepair.class));
     noClasses()
         .that(not(tools))
+        .and(not(belongToAnyOf(RestoreRun.class))) // repairs the closed store that it has written
         .should()
         .dependOnClassesThat(tools)
         .because("a reader of the running store must be able to skip them")

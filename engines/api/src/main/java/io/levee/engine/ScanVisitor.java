@@ -13,4 +13,16 @@ public interface ScanVisitor {
    *     does not advance past this entry
    */
   boolean visit(byte[] key, byte[] value);
+
+  /**
+   * Receives a key whose value alone is damaged, if the engine can go on after it. By default the
+   * scan fails.
+   *
+   * @param key the key, owned by the visitor
+   * @param damage the error that names it
+   * @return as {@link #visit}
+   */
+  default boolean unreadable(byte[] key, EngineException damage) {
+    throw damage;
+  }
 }

@@ -11,12 +11,16 @@ import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.damage.LeftOut;
+import io.levee.leveldb.key.Seal;
+import io.levee.leveldb.tools.check.StoreScan;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -136,7 +140,9 @@ public final class CheckCommand extends Subcommand {
     Engine engine = inspection.engine();
     List<String> faults = StoreCheck.faults(engine, progress);
     if (!faults.isEmpty()) {
-      return new Findings(faults, true);
+      return inspection.backup().isPresent() && lacksOnlySkipped(engine, place)
+          ? new Findings(List.of(), false)
+          : new Findings(faults, true);
     }
     try (MessageStore store = LevelDbMessageStore.openReadOnly(engine, StoreOptions.DEFAULT)) {
       return new Findings(place.incompleteMigration(store).stream().toList(), false);
@@ -147,6 +153,19 @@ public final class CheckCommand extends Subcommand {
       place.warnOfUnknownMigration(e);
       return new Findings(List.of(), false);
     }
+  }
+
+  /** The counters of such a backup cannot match, and a restore rebuilds them. */
+  private static boolean lacksOnlySkipped(Engine backup, StorePlace place) {
+    List<String> leftOut = new ArrayList<>();
+    boolean intact =
+        backup.scan(
+            StoreScan.EVERYTHING,
+            (key, value) ->
+                Seal.isIntact(key, value)
+                    || LeftOut.warning(key, value).map(leftOut::add).isPresent());
+    leftOut.forEach(place.warnings());
+    return intact && !leftOut.isEmpty();
   }
 
   private static Findings unreadable(EngineException e) {

@@ -291,7 +291,7 @@ final class InspectionTest extends InspectionCase {
             store,
             store,
             new LocalSnapshot(visitor -> {}, () -> 0, () -> 1L << 40, 0),
-            new SessionSource(() -> endless, range -> 0, new EditEndpoint(store)));
+            new SessionSource(() -> endless, range -> 0, new EditEndpoint(store), all -> all));
     server.start();
     try (DirectoryLock running = DirectoryLock.take(store);
         ChildProcess export =

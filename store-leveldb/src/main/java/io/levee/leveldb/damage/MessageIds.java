@@ -58,6 +58,11 @@ public final class MessageIds {
 
   /** Returns the id that was noted when the record under {@code key} was set aside. */
   public Optional<String> noted(byte[] key) {
+    return note(key).filter(id -> !id.isEmpty());
+  }
+
+  /** As {@link #noted}, but the empty string for a record that was set aside without an id. */
+  Optional<String> note(byte[] key) {
     if (setAside == 0) {
       records.scan(
           Keys.family(KeyFamily.COLLECTION),
@@ -71,8 +76,7 @@ public final class MessageIds {
     return Optional.of(setAside)
         .filter(id -> id > 0)
         .flatMap(id -> records.find(Keys.item(id, Bytes.wrap(key)), ItemRecord::fromBytes))
-        .map(item -> item.value().toUtf8())
-        .filter(id -> !id.isEmpty());
+        .map(item -> item.value().toUtf8());
   }
 
   private Optional<Bytes> findProducer(byte[] identityKey) {

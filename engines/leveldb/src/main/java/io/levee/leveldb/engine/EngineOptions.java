@@ -1,13 +1,16 @@
 package io.levee.leveldb.engine;
 
+import io.levee.engine.Engine;
 import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
+import io.levee.engine.ScanVisitor;
 import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.OptionValues.Option;
 import io.levee.leveldb.engine.log.CommitLog;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * The memory and disk settings of a {@link LevelDbEngine}. Start from {@link #defaults}. Each
@@ -50,6 +53,8 @@ public final class EngineOptions {
   private static final Option<ScrubOptions> SCRUB = Option.of("scrub", ScrubOptions.DEFAULT);
   private static final Option<Optional<LogRetention>> LOG_RETENTION =
       Option.of("logRetention", Optional.empty());
+  private static final Option<BiFunction<Engine, ScanVisitor, ScanVisitor>> BACKUP_FILTER =
+      Option.of("backupFilter", (engine, visitor) -> visitor);
 
   private final OptionValues values;
 
@@ -160,6 +165,15 @@ public final class EngineOptions {
 
   public Optional<LogRetention> logRetention() {
     return values.get(LOG_RETENTION);
+  }
+
+  /** Sets what stands between a scan and a backup that another process has asked for. */
+  public EngineOptions withBackupFilter(BiFunction<Engine, ScanVisitor, ScanVisitor> filter) {
+    return with(BACKUP_FILTER, filter);
+  }
+
+  ScanVisitor backupFilter(Engine engine, ScanVisitor backup) {
+    return values.get(BACKUP_FILTER).apply(engine, backup);
   }
 
   long segmentBytes() {

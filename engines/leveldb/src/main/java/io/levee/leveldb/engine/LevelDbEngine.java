@@ -146,7 +146,12 @@ public final class LevelDbEngine implements RawEngine {
             space::usableBytes,
             options.floorBytes());
     edits = new EditEndpoint(directory);
-    SessionSource sessions = new SessionSource(reads::snapshot, this::approximateSizeBytes, edits);
+    SessionSource sessions =
+        new SessionSource(
+            reads::snapshot,
+            this::approximateSizeBytes,
+            edits,
+            backup -> options.backupFilter(new GuardedEngine(this), backup));
     backups = new SnapshotServer(directory, epoch().fencedDirectory(), snapshot, sessions);
     created = state.log().segments().isEmpty();
     scrubber =

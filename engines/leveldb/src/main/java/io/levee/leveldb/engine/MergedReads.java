@@ -159,7 +159,7 @@ final class MergedReads {
       if (stored != null
           && !Checkpoint.isReserved(key)
           && !ReplicaKey.is(key)
-          && !visitor.visit(key.clone(), value(key, stored, values))) {
+          && !visit(key, stored, values, visitor)) {
         return false;
       }
       if (inActive) {
@@ -172,6 +172,16 @@ final class MergedReads {
         indexed.next();
       }
     }
+  }
+
+  private boolean visit(byte[] key, byte[] stored, ValueReader values, ScanVisitor visitor) {
+    byte[] value;
+    try {
+      value = value(key, stored, values);
+    } catch (EngineException e) {
+      return visitor.unreadable(e.key().orElseThrow(() -> e), e);
+    }
+    return visitor.visit(key.clone(), value);
   }
 
   private static byte[] lowest(byte[] one, byte[] other) {

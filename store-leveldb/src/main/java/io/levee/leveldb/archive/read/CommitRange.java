@@ -9,6 +9,7 @@ import io.levee.leveldb.archive.files.CommitFile;
 import io.levee.leveldb.archive.files.CommitReader;
 import io.levee.leveldb.archive.files.DamagedFileException;
 import io.levee.leveldb.archive.files.Timeline;
+import io.levee.leveldb.damage.LeftOut;
 import io.levee.leveldb.key.TimelineRecord.Commit;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
@@ -155,7 +156,9 @@ public final class CommitRange {
     long total = before - base.file().first();
     try {
       base.forEachPiece(piece -> {
-        piece.forEachEntry(changes);
+        piece.forEachEntry((key, value) ->
+            LeftOut.warning(key, value)
+                .ifPresentOrElse(warnings::add, () -> changes.accept(key, value)));
         bytes[0] += piece.id().length();
         progress.progress("Reading the base backup", bytes[0], base.manifest().bytes());
       });

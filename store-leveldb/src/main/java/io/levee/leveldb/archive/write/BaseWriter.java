@@ -3,6 +3,7 @@ package io.levee.leveldb.archive.write;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.archive.files.ArchiveFile;
 import io.levee.leveldb.archive.files.Layout;
+import io.levee.leveldb.damage.LeftOut;
 import io.levee.leveldb.engine.backup.BackupManifest;
 import io.levee.leveldb.engine.backup.ContentAddressedPiece;
 import io.levee.leveldb.engine.backup.PieceId;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
@@ -98,16 +100,22 @@ final class BaseWriter {
     boolean ended =
         store.engine.scan(
             KeyRange.closedOpen(nextKey, ALL_KEYS.end()),
-            (key, value) -> {
-              if (!TimelineKey.is(key)) {
-                if (!Seal.isIntact(key, value)) {
-                  throw Seal.corrupt(key, "it does not match its checksum");
-                }
-                ContentAddressedPiece.append(page, key, value);
-              }
-              nextKey = Arrays.copyOf(key, key.length + 1);
-              return page.size() < PAGE_BYTES;
-            });
+            new LeftOut(
+                store.engine,
+                (key, value) -> {
+                  if (!TimelineKey.is(key)) {
+                    Optional<String> leftOut = LeftOut.warning(key, value);
+                    if (leftOut.isPresent()) {
+                      ArchivedStore.log.warn(
+                          "The archive's new base is incomplete. {}", leftOut.get());
+                    } else if (!Seal.isIntact(key, value)) {
+                      throw Seal.corrupt(key, "it does not match its checksum");
+                    }
+                    ContentAddressedPiece.append(page, key, value);
+                  }
+                  nextKey = Arrays.copyOf(key, key.length + 1);
+                  return page.size() < PAGE_BYTES;
+                }));
     if (page.size() > 0) {
       ContentAddressedPiece piece = ContentAddressedPiece.of(page.toByteArray());
       disk.write(PURPOSE, piecesDirectory().resolve(piece.id().name()), piece.bytes());

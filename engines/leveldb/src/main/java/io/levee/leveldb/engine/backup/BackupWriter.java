@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -87,14 +88,16 @@ public final class BackupWriter implements AutoCloseable {
    * builds only on intact pieces.
    *
    * @param warnings receives a line if there are others
-   * @return the names of the intact ones
+   * @param visitor receives the intact ones
+   * @return their names
    */
-  public Set<String> verifyPieces(ProgressListener progress, List<String> warnings)
+  public Set<String> verifyPieces(
+      ProgressListener progress, List<String> warnings, Consumer<ContentAddressedPiece> visitor)
       throws IOException {
     List<Path> found = pieceFiles();
     for (int i = 0; i < found.size(); i++) {
       Path file = found.get(i);
-      if (isIntact(new PieceId(file.getFileName().toString(), (int) Files.size(file)))) {
+      if (isIntact(new PieceId(file.getFileName().toString(), (int) Files.size(file)), visitor)) {
         intact.add(file.getFileName().toString());
       }
       progress.progress("Verifying the previous backup", i + 1, found.size());
@@ -109,9 +112,9 @@ public final class BackupWriter implements AutoCloseable {
     return Collections.unmodifiableSet(intact);
   }
 
-  private boolean isIntact(PieceId id) {
+  private boolean isIntact(PieceId id, Consumer<ContentAddressedPiece> visitor) {
     try {
-      files.read(id);
+      visitor.accept(files.read(id));
       return true;
     } catch (EngineException e) {
       if (e.code() != Code.CORRUPT) {

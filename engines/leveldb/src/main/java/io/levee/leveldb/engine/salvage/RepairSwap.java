@@ -87,6 +87,12 @@ public final class RepairSwap {
     }
   }
 
+  /** As {@link #install}, for originals that are themselves a copy, and so are deleted. */
+  public Path installAndDiscard() throws IOException {
+    DurableFiles.deleteTree(install());
+    return store;
+  }
+
   /** Completes a swap that was interrupted, if there is one. Returns where the originals are. */
   @SuppressWarnings("try")
   public Optional<Path> finish() throws IOException {

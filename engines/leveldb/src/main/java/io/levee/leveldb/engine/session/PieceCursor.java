@@ -3,6 +3,7 @@ package io.levee.leveldb.engine.session;
 import static io.levee.leveldb.engine.session.SessionFrame.writeBytes;
 
 import io.levee.engine.KeyRange;
+import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.engine.backup.ContentAddressedPiece;
 import io.levee.leveldb.engine.backup.PieceCutter;
 import io.levee.leveldb.engine.backup.PieceId;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** Reads a session's whole snapshot in key order, and answers each call with the next pieces. */
 final class PieceCursor {
@@ -22,6 +24,7 @@ final class PieceCursor {
 
   private final SessionSource.View view;
   private final Set<String> known;
+  private final ScanVisitor visitor;
   private final PieceCutter cutter = new PieceCutter(this::add);
   private final List<Map.Entry<PieceId, byte[]>> pieces = new ArrayList<>();
   private byte[] next = {};
@@ -31,14 +34,15 @@ final class PieceCursor {
   private boolean full;
 
   /** The pieces that are named in {@code known} are sent without their entries. */
-  PieceCursor(SessionSource.View view, Set<String> known) {
+  PieceCursor(SessionSource.View view, Set<String> known, UnaryOperator<ScanVisitor> filter) {
+    visitor = filter.apply(this::visit);
     this.view = view;
     this.known = known;
   }
 
   void writeNext(DataOutputStream out) throws IOException {
     begunNanos = System.nanoTime();
-    ended = ended || view.scan(KeyRange.closedOpen(next, SessionFrame.ALL_KEYS.end()), this::visit);
+    ended = ended || view.scan(KeyRange.closedOpen(next, SessionFrame.ALL_KEYS.end()), visitor);
     if (ended) {
       cutter.cut();
     }

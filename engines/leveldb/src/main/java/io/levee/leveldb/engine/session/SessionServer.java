@@ -85,7 +85,10 @@ final class SessionServer {
             "Another process is {} the store in {}.",
             purpose == Purpose.BACKUP ? "backing up" : "inspecting",
             directory);
-        serve(view, new PieceCursor(view, known));
+        serve(
+            view,
+            new PieceCursor(
+                view, known, purpose == Purpose.BACKUP ? source.backupFilter() : all -> all));
       } finally {
         slots.release(purpose);
       }

@@ -72,7 +72,7 @@ final class SessionTest {
 
   private void serve() {
     LocalSnapshot disk = new LocalSnapshot(visitor -> {}, () -> 0, () -> 1L << 40, 0);
-    SessionSource source = new SessionSource(EvenNumbers::new, range -> 0, edits);
+    SessionSource source = new SessionSource(EvenNumbers::new, range -> 0, edits, all -> all);
     server = new SnapshotServer(directory, directory, disk, source);
     server.start();
   }

@@ -80,7 +80,7 @@ public final class SpoolRequestFuzzer {
       Files.write(spool.call(1), call);
       EditEndpoint edits = new EditEndpoint(directory);
       edits.attach((edit, wanted) -> edit);
-      SessionSource source = new SessionSource(ThreeKeys::new, range -> 0, edits);
+      SessionSource source = new SessionSource(ThreeKeys::new, range -> 0, edits, all -> all);
       try (Closeable lock = ClientLock.take(Files.write(spool.request(), request))) {
         new SessionServer(directory, spool, DISK, source, NEVER, () -> Spool.exists(spool.part(1)))
             .run(new SenderSlots(), new CatchUp());

@@ -84,7 +84,8 @@ final class SpoolTest {
   }
 
   private void serve(Duration timeout) {
-    SessionSource source = new SessionSource(Endless::new, range -> 0, new EditEndpoint(directory));
+    SessionSource source =
+        new SessionSource(Endless::new, range -> 0, new EditEndpoint(directory), all -> all);
     server = new SnapshotServer(directory, epoch.fencedPath(), disk, source, timeout);
     server.start();
   }
