@@ -394,6 +394,7 @@ final class ArchivedBrokerTest {
   private Path restore(RestorePoint point) throws IOException {
     Path restored = Files.createTempDirectory(root, "restored");
     StoreArchive.restore(archive, restored, point);
+    Files.createFile(restored.resolve("levee.archive-off"));
     return restored;
   }
 

@@ -348,6 +348,9 @@ final class UndoEditTest extends ArchivedStoreCase {
     Stream.of("a", "b", "c").forEach(body -> send(ORDERS, body));
     archived();
 
+    assertThat(fail(Exit.FAILED, undo.get(0))).contains("Several timelines", "--timeline ID");
+    Files.createFile(
+        Path.of(json("backup", "--verify", archive).at("/timelines/0/retirementFile").asText()));
     assertThat(fail(Exit.FAILED, undo.get(0))).contains("nothing of the edit");
   }
 
