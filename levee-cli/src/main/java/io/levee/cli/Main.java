@@ -25,6 +25,7 @@ import io.levee.cli.option.DecodedArguments;
 import io.levee.cli.repair.RepairCommand;
 import io.levee.cli.transfer.ExportCommand;
 import io.levee.cli.transfer.ImportCommand;
+import io.levee.cli.transfer.UnretireCommand;
 import io.levee.cli.xa.XaCommand;
 import io.levee.store.PlainText;
 import java.io.PrintStream;
@@ -53,6 +54,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ExportCommand.class,
       ImportCommand.class,
       ConvertCommand.class,
+      UnretireCommand.class,
       DeleteCommand.class,
       MoveCommand.class,
       PurgeCommand.class,

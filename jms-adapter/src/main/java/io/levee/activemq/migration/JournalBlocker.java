@@ -52,9 +52,10 @@ final class JournalBlocker {
   static final String NOTICE = "RETIRED-messages-moved-to-Levee-see-README-inside";
 
   /** In the notice of a directory that had no store when it was blocked. */
-  private static final String UNUSED = "never-used";
+  static final String UNUSED = "never-used";
 
-  private static final String UNFINISHED = "RETIRED-unfinished";
+  static final String README = "README.txt";
+  static final String UNFINISHED = "RETIRED-unfinished";
   private static final byte[] FILE_CONTENT = ("See " + NOTICE + "\n").getBytes(UTF_8);
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
@@ -85,7 +86,7 @@ final class JournalBlocker {
         To use KahaDB again, see "Roll back to KahaDB" and "Undo the retirement" in levee/docs/rollback.md.
         """
             .formatted(target);
-    DurableFiles.sync(Files.writeString(notice.resolve("README.txt"), readme));
+    DurableFiles.sync(Files.writeString(notice.resolve(README), readme));
     DurableFiles.sync(notice);
     DurableFiles.sync(root);
     if (root.getParent() != null) {

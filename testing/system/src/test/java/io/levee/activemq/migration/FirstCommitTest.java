@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.Branches;
-import io.levee.testkit.process.Launcher;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Message;
@@ -173,8 +172,7 @@ final class FirstCommitTest extends MigrationCase {
     assertThat(oldRefusal(kahaDb("rolled-back"))).hasStackTraceContaining(JournalBlocker.NOTICE);
 
     for (String old : List.of("data/kahadb", "data/fault/scheduler")) {
-      String undo = documented("Undo the retirement", "sh").replace("data/kahadb", old);
-      Launcher.of("sh", "-ec", undo).directory(directory).run();
+      undoRetirement(old);
     }
     assertThat(startOld(stockKahaDb()).getJobSchedulerStore().getJobScheduler("JMS").getAllJobs())
         .hasSize(1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.levee.Checkout;
+import io.levee.Commands;
 import io.levee.activemq.FaultCase;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -80,6 +81,14 @@ abstract class MigrationCase extends FaultCase {
   final void copyAndRetire(PersistenceAdapter store) {
     adapter.setCopyFrom(store);
     adapter.setRetireCopyFrom(true);
+  }
+
+  /** Runs the manual's command on {@code path}, which is relative to the test's directory. */
+  final void undoRetirement(String path) throws IOException {
+    String[] words =
+        documented("Undo the retirement", "sh").lines().toList().getLast().split(" ", -1);
+    assertThat(words).hasSize(3).startsWith("bin/levee").endsWith("\"$OLD\"");
+    Commands.succeed(words[1], directory.resolve(path));
   }
 
   /** The first block in {@code language} after {@code heading} of rollback.md. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.limit.Quotas;
-import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +89,7 @@ final class RetirementTest extends MigrationCase {
   }
 
   private void undoAsDocumented() throws IOException {
-    Launcher.of("sh", "-ec", documented("Undo the retirement", "sh")).directory(directory).run();
+    undoRetirement("data/kahadb");
   }
 
   private Map<Path, Integer> storeFiles() throws IOException {
@@ -235,7 +234,7 @@ final class RetirementTest extends MigrationCase {
     broker.setDeleteAllMessagesOnStartup(true);
     assertThat(refusal()).hasMessageContaining("cannot be used with deleteAllMessagesOnStartup");
     adapter.setRetireCopyFrom(true);
-    assertThat(refusal()).hasMessageContaining("retireCopyFrom needs copyFrom");
+    assertThat(refusal()).hasMessageContaining("retireCopyFrom is set without copyFrom");
 
     assertThat(JournalBlocker.isBlocked(directory.resolve("data/kahadb"))).isFalse();
   }
@@ -248,7 +247,7 @@ final class RetirementTest extends MigrationCase {
     moveTo(directory.resolve("unmounted"));
     adapter.setCreateIfMissing(true);
     adapter.setCopyFrom(stockKahaDb());
-    assertThat(refusal()).hasMessageContaining("was retired, but this Levee store is not its copy");
+    assertThat(refusal()).hasMessageContainingAll("There is no store", "in copyFrom was retired");
 
     for (Path file : storeFiles().keySet()) {
       Files.deleteIfExists(file);
@@ -256,7 +255,7 @@ final class RetirementTest extends MigrationCase {
     }
     adapter.setCreateIfMissing(true);
     adapter.setCopyFrom(stockKahaDb());
-    assertThat(refusal()).hasMessageContaining("was retired, but this Levee store is not its copy");
+    assertThat(refusal()).hasMessageContainingAll("There is no store", "in copyFrom was retired");
   }
 
   @Test
@@ -287,8 +286,7 @@ final class RetirementTest extends MigrationCase {
     assertThat(oldRefusal(kahaDb(outside))).hasMessageContaining(JournalBlocker.NOTICE);
 
     undoAsDocumented();
-    String undo = documented("Undo the retirement", "sh").replace("data/kahadb", "disk2");
-    Launcher.of("sh", "-ec", undo).directory(directory).run();
+    undoRetirement("disk2");
     assertThat(drain(startOld(withOutsideStore()), QUEUE)).containsExactly("old", "never copied");
   }
 

@@ -89,7 +89,7 @@ final class StockConfigurationTest extends MigrationCase {
 
     assertThat(refusal()).hasMessageContainingAll("may be the only ones", "Undo the retirement");
 
-    Launcher.of("sh", "-ec", documented("Undo the retirement", "sh")).directory(directory).run();
+    undoRetirement("data/kahadb");
     startLevee(true);
     assertThat(drain()).containsExactly("only copy");
   }
@@ -97,7 +97,7 @@ final class StockConfigurationTest extends MigrationCase {
   @Test
   void anUndoneBlockStaysUndoneOnceKahaDbIsUsed() throws Exception {
     storeAMessage();
-    Launcher.of("sh", "-ec", documented("Undo the retirement", "sh")).directory(directory).run();
+    undoRetirement("data/kahadb");
     sendThrough(stockKahaDb(), "other");
 
     start();

@@ -51,7 +51,11 @@ final class RollBackDocumentTest {
   /** Runs the shell blocks of {@code text}, but does not stop or start a broker. */
   private void run(String text) throws Exception {
     for (String printed : Checkout.blocks(text, "sh")) {
-      String block = printed.replace("bin/activemq stop", "").strip();
+      String block =
+          printed
+              .replace("bin/activemq stop", "")
+              .replaceAll("OLD=(\\S+)\n(bin/levee .*)\"\\$OLD\"", "$2$1")
+              .strip();
       if (block.startsWith("bin/levee ")) {
         succeed(
             Stream.of(block.split(" "))

@@ -1,0 +1,117 @@
+package io.levee.activemq.migration;
+
+import static io.levee.Commands.exitWith;
+import static io.levee.Commands.succeed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.testkit.process.Launcher;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** {@code levee unretire} destroys no journal, and mixes no two stores. */
+final class UnretireTest extends MigrationCase {
+
+  private Path kahaDb() {
+    return directory.resolve("data/kahadb");
+  }
+
+  private void retire() throws Exception {
+    copyAndRetire(stockKahaDb());
+    start();
+    stop();
+  }
+
+  private void copy(Path from, Path to) throws IOException {
+    Launcher.of("cp", "-a", from + "/.", Files.createDirectories(to).toString()).run();
+  }
+
+  private List<Integer> journalHashes() throws IOException {
+    List<Integer> hashes = new ArrayList<>();
+    for (Path file : DurableFiles.list(kahaDb())) {
+      if (Files.isRegularFile(file) && file.getFileName().toString().startsWith("db-")) {
+        hashes.add(Arrays.hashCode(Files.readAllBytes(file)));
+      }
+    }
+    return hashes;
+  }
+
+  /** Two of them fill a journal. */
+  private static String[] large(int count) {
+    return IntStream.range(0, count).mapToObj(n -> n + "x".repeat(500_000)).toArray(String[]::new);
+  }
+
+  @Test
+  void currentStoreOverARehearsalIsMigratedWholeAndBothKeepTheirJournals() throws Exception {
+    Path oldHost = directory.resolve("elsewhere/old-host/kahadb");
+    sendThrough(kahaDb(oldHost.toString()), "before");
+    copy(oldHost, kahaDb());
+    retire();
+    sendThrough(kahaDb(oldHost.toString()), "after");
+    copy(oldHost, kahaDb());
+    Files.move(adapterDirectory(), directory.resolve("rehearsal"));
+    List<Integer> journals = journalHashes();
+
+    adapter.setCopyFrom(stockKahaDb());
+    assertThat(refusal()).hasMessageContaining("levee unretire");
+    assertThat(exitWith(3, "unretire", kahaDb()).err().toString())
+        .contains("two stores", "db-1.log.retired", "--keep-current");
+    assertThat(journalHashes()).isEqualTo(journals).hasSize(2);
+
+    String[] words = documented("After a rehearsal", "sh").strip().split(" ", -1);
+    succeed(words[1], directory.resolve(words[2]), words[3]);
+    assertThat(journalHashes()).containsExactlyInAnyOrderElementsOf(journals);
+
+    copyAndRetire(stockKahaDb());
+    start();
+    assertThat(drain()).containsExactly("before", "after");
+  }
+
+  @Test
+  void journalsOfAnotherStoreAreRefusedEvenIfNoNameClashes() throws Exception {
+    sendThrough(stockKahaDb(), "retired");
+    retire();
+    Path other = directory.resolve("elsewhere/other/kahadb");
+    sendThrough(kahaDb(other.toString()), "other");
+    Files.copy(other.resolve("db-1.log"), kahaDb().resolve("db-7.log"));
+
+    assertThat(exitWith(3, "unretire", kahaDb()).err().toString()).contains("two stores");
+    assertThat(kahaDb().resolve("db-1.log")).doesNotExist();
+  }
+
+  @Test
+  void interruptedRunIsCompletedAndAThirdChangesNothing() throws Exception {
+    String[] texts = large(5);
+    sendThrough(stockKahaDb(), texts);
+    retire();
+    assertThat(kahaDb().resolve("db-2.log.retired")).exists();
+    Files.move(kahaDb().resolve("db-1.log.retired"), kahaDb().resolve("db-1.log"));
+
+    undoRetirement("data/kahadb");
+
+    assertThat(succeed("unretire", kahaDb()).out().toString()).contains("is not retired");
+    assertThat(drain(startOld(stockKahaDb()), QUEUE).equals(List.of(texts))).isTrue();
+  }
+
+  @Test
+  void foreignFileInAMarkerStays() throws Exception {
+    sendThrough(stockKahaDb(), "old");
+    retire();
+    Path own = Files.writeString(kahaDb().resolve(JournalBlocker.NOTICE).resolve("mine"), "kept");
+
+    assertThat(exitWith(3, "unretire", kahaDb()).err().toString()).contains("move your own files");
+
+    assertThat(own).hasContent("kept");
+  }
+
+  @Test
+  void missingDirectoryIsNoSuccess() {
+    assertThat(exitWith(3, "unretire", kahaDb()).err().toString()).contains("is not a directory");
+  }
+}
