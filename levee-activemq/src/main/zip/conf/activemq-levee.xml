@@ -32,9 +32,9 @@
         <!-- The store's directory, on a local ext4 or XFS disk. No other program may write to it. -->
         <property name="directory" value="${activemq.data}/levee"/>
 
-        <!-- The broker records its store's identity in its data directory and, where it can, in conf. It then refuses
-             to create a second store, as on an unmounted disk. Uncomment this only for one deliberate new start. -->
-        <!-- <property name="createIfMissing" value="true"/> -->
+        <!-- The broker records its store in its data directory and, where it can, in conf. It then refuses to create
+             a second one, as on an unmounted disk: see levee/docs/which-store.md. With false, it creates none unasked. -->
+        <!-- <property name="createIfMissing" value="false"/> -->
 
         <!-- The previous store. Its contents are copied at the first start. Just before a client's first commit, it
              is retired by renaming, so that no broker can deliver its messages again. Nothing is deleted.

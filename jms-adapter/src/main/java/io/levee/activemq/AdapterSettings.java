@@ -164,8 +164,8 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   /**
    * Sets whether the broker creates a store if it finds none. Unset, it creates one only if it has
-   * never had one. Set it to true for one deliberate new start. A node may always copy the store of
-   * its cluster.
+   * never had one. An empty file {@code create-store} in its directory allows that for one start,
+   * whatever this setting is. A node may always copy the store of its cluster.
    */
   public void setCreateIfMissing(boolean create) {
     createIfMissing = Optional.of(create);

@@ -20,17 +20,12 @@ final class BrokerNode implements LeaderFence.Leader {
   private volatile Runnable whenStarted = () -> {};
 
   /**
-   * Starts the node and its MBean, and returns the locker in which the broker waits. The broker's
-   * name is checked now, so that a standby does not find out at a failover.
+   * Starts the node and its MBean, and returns the locker in which the broker waits.
    *
    * @param broker the adapter's broker, or null
    */
-  LeaderLocker start(
-      NodeSettings settings, BrokerService broker, String brokerName, OtherBroker otherBroker)
+  LeaderLocker start(NodeSettings settings, BrokerService broker, String brokerName)
       throws IOException {
-    if (!brokerName.isEmpty()) {
-      otherBroker.admit(brokerName, settings.directory());
-    }
     LeaderLocker started = new LeaderLocker(settings, broker);
     locker = started;
     try {

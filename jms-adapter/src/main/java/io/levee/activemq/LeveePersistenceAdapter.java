@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.admin.AdapterMBean;
 import io.levee.activemq.admin.BranchControl;
 import io.levee.activemq.admin.BrokerEditor;
@@ -8,19 +9,16 @@ import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.destination.LazyTransactionStore;
 import io.levee.activemq.destination.StoreHandle;
-import io.levee.activemq.host.BadProperty;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.host.QuotaCallers;
-import io.levee.activemq.lifecycle.ExpectedStore;
 import io.levee.activemq.lifecycle.FailureReporter;
+import io.levee.activemq.lifecycle.JvmShutdown;
 import io.levee.activemq.lifecycle.LeaderFence;
 import io.levee.activemq.lifecycle.LeaderLocker;
 import io.levee.activemq.lifecycle.NodeSettings;
-import io.levee.activemq.lifecycle.OutdatedStore;
-import io.levee.activemq.lifecycle.ReplicationRules;
 import io.levee.activemq.lifecycle.StartSettings;
 import io.levee.activemq.lifecycle.StoreLifecycle;
-import io.levee.activemq.lifecycle.StoreOpening;
+import io.levee.activemq.lifecycle.StoreStart;
 import io.levee.activemq.limit.TemporaryLists;
 import io.levee.activemq.limit.UsageWatch;
 import io.levee.activemq.migration.FormerLimits;
@@ -32,6 +30,7 @@ import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.ArchiveStatus;
 import io.levee.store.Destination;
 import io.levee.store.FlowControlReason;
+import io.levee.store.PlainText;
 import io.levee.store.StoreMetrics;
 import io.levee.store.cluster.ReplicaStatus;
 import java.io.File;
@@ -39,7 +38,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -118,6 +120,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   private AdapterMBean mbean;
   private Locker defaultLocker;
   private BrokerState state;
+  private volatile StoreStart start;
   private volatile BooleanSupplier unwanted = () -> false;
   private volatile Optional<UsageWatch> usageWatch = Optional.empty();
 
@@ -160,6 +163,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       super.preStart();
       state.lockAcquired();
     } catch (Exception e) {
+      logRefusal(e);
       monitor.close(false);
       throw e;
     }
@@ -179,43 +183,49 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     return brokerService != null && brokerService.isRestartRequested();
   }
 
-  /**
-   * Refuses an ActiveMQ that lacks a needed member, an unwritable directory or one of KahaDB, and
-   * starts the Raft node if replication is on. Runs before the lock is taken. The locker is
-   * configured again, because it may have been set before the directory.
-   */
-  @Override
-  public void init() throws IOException {
-    try {
-      checkAndPrepare();
-    } catch (IOException | IllegalArgumentException e) {
-      BadProperty.log(
-          "Levee cannot start. " + e.getMessage()); // the broker's own line has no cause
-      throw e;
+  /** ActiveMQ's own line has no cause, and its launcher logs only Spring's outermost exception. */
+  private void logRefusal(Exception e) {
+    if (!isStopping()
+        && !isStopped()
+        && !isRestartRequested()
+        && !JvmShutdown.hasBegun()
+        && !(e instanceof BrokerStoppedException)) {
+      LoggerFactory.getLogger(AdapterLog.NAME)
+          .error(
+              "Levee cannot start. {}",
+              PlainText.of(Objects.requireNonNullElseGet(e.getMessage(), e::toString)));
     }
   }
 
-  private void checkAndPrepare() throws IOException {
+  /**
+   * Refuses a store that must not start, and starts the Raft node if replication is on. Runs before
+   * the lock is taken. The locker is configured again, because it may have been set before the
+   * directory.
+   */
+  @Override
+  public void init() throws IOException {
     PrivateMembers.requireAll();
     if (!quotaRules().isEmpty()) {
       QuotaCallers.requireAll();
     }
-    checkArchive(home());
-    if (copyFrom().isPresent() && FormerLimits.archivesDataLogs(copyFrom().get())) {
-      requireArchiveDecision(home());
-    }
-    StoreOpening.requireNotABackup(storeDirectory());
-    if (copyFrom().isEmpty()) {
-      StoreOpening.requireNotKahaDb(storeDirectory());
-    } else if (quotaRules().isEmpty()) {
+    if (copyFrom().isPresent() && quotaRules().isEmpty()) {
       FormerLimits.warnIfAny(copyFrom().get());
     }
+    start = new StoreStart(startSettings(), brokerService);
     if (replication().isSet()) {
-      startNode();
+      NodeSettings settings =
+          new NodeSettings(home().normalize(), replication().options(), start.forNode());
+      setLocker(node.start(settings, brokerService, brokerName));
+      start.started(Optional.empty());
     } else {
-      prepareDirectory();
+      start.beforeLock(
+          () -> publishState(null), // the last broker's failure would have the process restarted
+          () -> isStopping() || isStopped() || unwanted.getAsBoolean());
+      if (isUseLock()) {
+        getLocker().configure(this);
+      }
     }
-    if (copyFrom().isEmpty() && startSettings().retireCopyFrom().orElse(true)) {
+    if (copyFrom().isEmpty() && retireCopyFrom().orElse(true)) {
       StoreCopy.blockUnusedKahaDb(storeDirectory());
     }
     if (brokerService != null && usage != null) { // only a starting broker sets both
@@ -238,42 +248,6 @@ public final class LeveePersistenceAdapter extends AdapterSettings
             monitorMaxDestinations(),
             this::flowControlReasons);
     monitor.watch(state);
-  }
-
-  private void prepareDirectory() throws IOException {
-    StoreOpening.requireSafeMount(storeDirectory());
-    if (StoreOpening.hasVanished(storeDirectory()) && !lifecycle.deletesAtStart()) {
-      publishState(null); // the last broker's failure would have the process restarted
-      StoreOpening.awaitReturn(
-          storeDirectory(), () -> isStopping() || isStopped() || unwanted.getAsBoolean());
-    }
-    ReplicationRules.checkSingle(home());
-    StoreOpening.requireNotAStore(storeDirectory());
-    // A standby that locks elsewhere may get its disk only together with the lock.
-    if (!isUseLock() || getLocker() instanceof SharedFileLocker || !expectedStore().isMissing()) {
-      expectedStore().require();
-      StoreOpening.requireWritable(home());
-      expectedStore().remember(); // also as a standby, which may never open the store
-    }
-    if (isUseLock()) {
-      getLocker().configure(this);
-    }
-  }
-
-  private ExpectedStore expectedStore() {
-    return new ExpectedStore(startSettings(), brokerService, lifecycle.deletesAtStart());
-  }
-
-  private void startNode() throws IOException {
-    NodeSettings settings =
-        new NodeSettings(
-            home().normalize(), replication().options(), expectedStore().nodeOptions());
-    Locker locker = getLocker();
-    boolean customLocker = !locker.equals(defaultLocker) && !(locker instanceof LeaderLocker);
-    ReplicationRules.checkReplicated(startSettings(), customLocker, lifecycle.deletesAtStart());
-    OutdatedStore.refuseOrSetAside(startSettings(), brokerService, false);
-    setLocker(node.start(settings, brokerService, brokerName, otherBroker()));
-    expectedStore().remember();
   }
 
   private Optional<Duration> inactivityTimeout() {
@@ -304,8 +278,12 @@ public final class LeveePersistenceAdapter extends AdapterSettings
         throw new IOException("The stop was requested before the store had opened.");
       }
     } catch (Exception e) {
+      if (!node.isDeposed()) {
+        logRefusal(e);
+      }
       ServiceStopper stopper = new ServiceStopper();
       doStop(stopper);
+      start.failed();
       postStop(stopper);
       throw isStopped() ? stoppedMeanwhile(e) : e;
     }
@@ -319,19 +297,16 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   private void openStores() throws Exception {
     if (replication().isSet()) {
       LeaderLocker leader = node.locker();
-      lifecycle.openReplicated(startSettings(), leader.store(), leader::report);
+      lifecycle.openReplicated(start.settings(), leader.store(), leader::report);
     } else {
-      if (isUseLock() && (!(getLocker() instanceof LeveeFileLocker own) || own.hasWaited())) {
-        expectedStore().require(); // the disk may have gone during the wait
-      }
       lifecycle.open(
-          startSettings(),
+          start,
           brokerService,
           new FailureReporter(() -> brokerService, this::stopBroker, state::storeFailed),
           newJobSchedulers());
       handle.gate().setReopens(isOpenedAgainAfterFailures());
     }
-    expectedStore().remember();
+    start.started(handle.gate().call(store -> store.dtx().storeId()));
     handle.transactions().resolveAtStart();
     handle.opened().sequence().start();
     if (brokerService != null && brokerService.getRegionBroker() instanceof RegionBroker region) {
@@ -347,7 +322,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     LOG.info("{}", lifecycle.startLine(storeDirectory()));
   }
 
-  private StartSettings startSettings() {
+  private StartSettings startSettings() throws IOException {
     return new StartSettings(
         storeDirectory(),
         options(home()),
@@ -361,7 +336,32 @@ public final class LeveePersistenceAdapter extends AdapterSettings
         copyFromIgnores(),
         retireCopyFrom(),
         createIfMissing(),
+        lifecycle.deletesAtStart(),
+        replication().isSet(),
+        hasForeignLocker(),
+        settingFaults(),
         usage);
+  }
+
+  private boolean hasForeignLocker() throws IOException {
+    if (replication().isSet()) {
+      return !getLocker().equals(defaultLocker) && !(getLocker() instanceof LeaderLocker);
+    }
+    return isUseLock() && !(getLocker() instanceof SharedFileLocker);
+  }
+
+  private List<String> settingFaults() {
+    List<String> faults = new ArrayList<>();
+    copyFrom().flatMap(StoreCopy::whyUnsupported).ifPresent(faults::add);
+    try {
+      checkArchive(home());
+      if (copyFrom().isPresent() && FormerLimits.archivesDataLogs(copyFrom().get())) {
+        requireArchiveDecision(home());
+      }
+    } catch (IOException e) {
+      faults.add(e.getMessage());
+    }
+    return faults;
   }
 
   private Path storeDirectory() {
@@ -385,11 +385,12 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   protected void doStop(ServiceStopper stopper) throws Exception {
     node.beforeStop(); // an adapter that fails to start stops before its broker does
     usageWatch.ifPresent(UsageWatch::stop);
-    if (!replication().isSet() && handle.current().isPresent() && isRestartRequested()) {
-      StoreOpening.noteIfVanished(storeDirectory());
-    }
+    boolean wasOpen = handle.current().isPresent();
     try {
       lifecycle.close();
+      if (wasOpen && !replication().isSet()) {
+        start.stopped(isRestartRequested());
+      }
     } finally {
       temporary.stop();
       lifecycle.unlockMigrationSource();

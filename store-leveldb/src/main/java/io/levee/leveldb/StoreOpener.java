@@ -50,7 +50,10 @@ final class StoreOpener {
       if (lostMount.isPresent() && isVacant(directory)) {
         throw noStore(directory, "but " + lostMount.get());
       }
-      records.requireNotBeneathMount();
+      Optional<String> outdated = isVacant(directory) ? Optional.empty() : records.outdated();
+      if (outdated.isPresent()) {
+        throw new StoreException(StoreException.Code.DIRECTORY_UNUSABLE, outdated.get());
+      }
     } catch (IOException e) {
       throw new StoreException(StoreException.Code.DIRECTORY_UNUSABLE, e.getMessage(), e);
     }
@@ -58,7 +61,7 @@ final class StoreOpener {
         mayCreate
             ? open(directory, options, LevelDbEngine::open)
             : openExisting(directory, options);
-    records.write();
+    records.write(Optional.empty());
     return opened;
   }
 

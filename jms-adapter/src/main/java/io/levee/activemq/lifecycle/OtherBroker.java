@@ -22,16 +22,6 @@ public enum OtherBroker {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
-  /** Refuses the broker {@code name}, which has the lock, if the store is another's. */
-  public void admit(String name, Path directory) throws IOException {
-    String before = lastIn(directory);
-    if (this == REFUSE && !before.isEmpty() && !before.equals(name)) {
-      throw new IOException(
-          "The store in %s belongs to broker '%s', not to '%s'. Correct the directory or the broker name, or set otherBroker to adopt (in Spring Boot, levee.other-broker=adopt)."
-              .formatted(directory, before, name));
-    }
-  }
-
   /** Notes that the broker {@code name} has opened the store, and warns if it was another's. */
   public static void noteOpened(String name, Path directory) throws IOException {
     String before = lastIn(directory);
@@ -56,7 +46,7 @@ public enum OtherBroker {
 
   static String lastIn(Path directory) throws IOException {
     Path file = directory.resolve(BrokerLayout.NAME_FILE);
-    if (!Files.exists(file)) {
+    if (!Files.isRegularFile(file)) {
       return "";
     }
     // A damaged name counts as another broker's, which is refused or adopted with a warning.

@@ -1,11 +1,15 @@
 package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.migration.UnreadJournals;
 import io.levee.activemq.transaction.InDoubt;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.archive.ArchiveOptions;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.usage.SystemUsage;
 
@@ -24,6 +28,10 @@ import org.apache.activemq.usage.SystemUsage;
  * @param copyFromIgnores directories whose journals the migration may leave unread
  * @param retireCopyFrom whether to retire that store at once, or never; empty for the first commit
  * @param createIfMissing whether to create a missing store; empty if the broker never had one
+ * @param wipes whether {@code deleteAllMessagesOnStartup} is set
+ * @param replicated whether the broker is a node of a cluster
+ * @param foreignLocker whether the locker is neither a lock file's, nor for a node the leadership
+ * @param faults what is wrong with the other settings
  * @param usage the broker's limits, or null
  */
 public record StartSettings(
@@ -39,13 +47,29 @@ public record StartSettings(
     List<Path> copyFromIgnores,
     Optional<Boolean> retireCopyFrom,
     Optional<Boolean> createIfMissing,
+    boolean wipes,
+    boolean replicated,
+    boolean foreignLocker,
+    List<String> faults,
     SystemUsage usage) {
 
-  /** Refuses a retirement that would silently not happen. */
-  public StartSettings {
-    if (retireCopyFrom.orElse(false) && copyFrom.isEmpty()) {
-      throw new IllegalArgumentException(
-          "retireCopyFrom needs copyFrom. Remove both if the old store is retired; otherwise set both.");
-    }
+  /** The adapter's directory. */
+  Path home() {
+    return storeDirectory.getParent();
+  }
+
+  /** The file with which an operator allows one start to create a store. */
+  Path createRequest() {
+    return home().resolve(BrokerLayout.CREATE_FILE);
+  }
+
+  /** Whether a migration's source must be retired although {@code copyFrom} was removed. */
+  boolean retiresUnusedSource() {
+    return copyFrom.isEmpty() && !wipes && retireCopyFrom.orElse(true);
+  }
+
+  UnreadJournals unreadJournals(BrokerService broker) {
+    return new UnreadJournals(
+        broker, copyFromIgnores, options.archive().map(ArchiveOptions::directory));
   }
 }

@@ -9,7 +9,6 @@ import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.migration.FirstCommitFilter;
 import io.levee.activemq.migration.StoreCopy;
-import io.levee.activemq.migration.UnreadJournals;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.transaction.PreparedBranches;
@@ -61,43 +60,28 @@ public final class StoreLifecycle {
   }
 
   /**
-   * Checks the store's owner, deletes its messages if that was requested, opens it and runs the
-   * migration. If this fails, the caller must {@link #close} and {@link #unlockMigrationSource}.
+   * Deletes the store's messages if that was requested, opens it and runs the migration. Call it
+   * with the lock. If it fails, the caller must {@link #close} and {@link #unlockMigrationSource}.
    *
    * @param broker the adapter's broker, or null
    * @param jobs receives migrated scheduled messages
    */
   public void open(
-      StartSettings settings,
-      BrokerService broker,
-      FailureReporter failures,
-      StoredJobSchedulers jobs)
+      StoreStart start, BrokerService broker, FailureReporter failures, StoredJobSchedulers jobs)
       throws Exception {
+    StartSettings settings = start.settings();
     Path storeDirectory = settings.storeDirectory();
     String brokerName = settings.brokerName();
+    boolean migrates = start.afterLock();
     if (settings.copyFrom().isPresent()) {
-      StoreCopy.requireSupported(settings.copyFrom().get());
+      migration =
+          new StoreCopy(
+              settings.copyFrom().get(), jobs, broker, settings.unreadJournals(broker), stopping);
+      if (migrates) {
+        migration.claimSource(); // first, so that a source in use leaves no empty store behind
+      }
     }
-    if (settings.retireCopyFrom().orElse(false) && wipeAtStart) {
-      throw new IOException(
-          "retireCopyFrom cannot be used with deleteAllMessagesOnStartup, which discards the copy."
-              + " Nothing was changed. Remove one of them.");
-    }
-    if (settings.createIfMissing().orElse(false)
-        && !ExpectedStore.isMissing(storeDirectory, false)) {
-      LOG.warn("Remove createIfMissing=true, with which an unmounted disk starts an empty broker.");
-    }
-    Optional<Path> archive = settings.options().archive().map(options -> options.directory());
-    UnreadJournals unread = new UnreadJournals(broker, settings.copyFromIgnores(), archive);
-    if (!brokerName.isEmpty()) {
-      settings.otherBroker().admit(brokerName, storeDirectory.getParent());
-    }
-    OutdatedStore.refuseOrSetAside(settings, broker, wipeAtStart);
-    if (settings.copyFrom().isPresent()
-        && !wipeAtStart
-        && ExpectedStore.isMissing(storeDirectory, false)) {
-      StoreCopy.requireCopyable(settings.copyFrom().get(), broker, unread);
-    }
+    start.setOutdatedStoreAside();
     PrivateFiles.createDirectories(storeDirectory.getParent());
     if (!brokerName.isEmpty()) {
       nameForArchive(settings);
@@ -114,10 +98,11 @@ public final class StoreLifecycle {
     BrokerStores stores = openStores(settings, failures);
     lostCommits = false;
     handle.attach(stores);
-    OutdatedStore.refuseIfRolledBack(storeDirectory); // the opening may have waited for the export
-    if (settings.copyFrom().isPresent()) {
-      migration = new StoreCopy(stores, jobs, broker, unread, stopping);
-      migration.run(settings.copyFrom().get(), storeDirectory, !wiped, settings.retireCopyFrom());
+    start.requireNotRolledBack();
+    start.endUnusedCopy();
+    if (migration != null) {
+      migration.run(
+          stores, storeDirectory, !wiped && !start.skipsSource(), settings.retireCopyFrom());
     }
     if (!brokerName.isEmpty()) {
       OtherBroker.noteOpened(brokerName, storeDirectory.getParent());

@@ -2,33 +2,20 @@ package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.schema.JmsNameResolver;
-import io.levee.engine.EngineException;
 import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.InPlaceRepair;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
-import io.levee.leveldb.engine.directory.BrokerLayout;
-import io.levee.leveldb.engine.directory.Mount;
-import io.levee.leveldb.engine.directory.PrivateFiles;
-import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.store.MessageStore;
 import io.levee.store.RepairReport;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import org.apache.activemq.broker.BrokerStoppedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,17 +23,11 @@ import org.slf4j.LoggerFactory;
  * How a broker that has its lock comes to its store. A program that is no broker may have the store
  * open, as {@code levee check} does; a broker waits for that as it waits for another broker.
  */
-public final class StoreOpening {
+final class StoreOpening {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-  private static final long ASK_AGAIN_MILLIS = 500;
-  private static final String STOPPED_WAITING =
-      "The broker was stopped while waiting for the store in ";
-  private static final Pattern KAHADB_FILE =
-      Pattern.compile("(db|scheduleDB)\\.data|db-\\d+\\.log");
-
-  /** Static, because a restart of the broker creates a new adapter. */
-  private static final Set<Path> VANISHED = ConcurrentHashMap.newKeySet();
+  static final long ASK_AGAIN_MILLIS = 500;
+  static final String STOPPED_WAITING = "The broker was stopped while waiting for the store in ";
 
   private final Path storeDirectory;
   private final StoreOptions options;
@@ -57,154 +38,10 @@ public final class StoreOpening {
     this.options = options;
   }
 
-  /** Call when a broker that has the store open stops for a restart. */
-  public static void noteIfVanished(Path storeDirectory) {
-    if (isMissing(storeDirectory)) {
-      VANISHED.add(storeDirectory);
-    }
-  }
-
-  /** Whether the store vanished under a broker in this JVM, and has not been seen since. */
-  public static boolean hasVanished(Path storeDirectory) {
-    if (!VANISHED.contains(storeDirectory)) {
-      return false;
-    }
-    if (isMissing(storeDirectory)) {
-      return true;
-    }
-    if (StoreDirectory.hasIndex(storeDirectory)) { // a read error does not prove its return
-      VANISHED.remove(storeDirectory);
-    }
-    return false;
-  }
-
-  /** Waits for a vanished store. Mounting its disk would hide a store created meanwhile. */
-  public static void awaitReturn(Path storeDirectory, BooleanSupplier givenUp) {
-    LOG.error(
-        "Waiting for the store in {}, which vanished while the broker ran. Mount its disk, or"
-            + " restart the process with createIfMissing=true to begin with an empty store.",
-        storeDirectory);
-    while (hasVanished(storeDirectory)) {
-      if (givenUp.getAsBoolean()
-          || JvmShutdown.hasBegun()
-          || Thread.currentThread().isInterrupted()) {
-        throw new BrokerStoppedException(STOPPED_WAITING + storeDirectory);
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ASK_AGAIN_MILLIS));
-    }
-  }
-
-  /** An unused mount point is empty. */
-  private static boolean isMissing(Path storeDirectory) {
-    String[] files = storeDirectory.toFile().list();
-    return files == null ? Files.notExists(storeDirectory) : files.length == 0;
-  }
-
-  /**
-   * Refuses a directory that is itself a store, where the broker would start with a new, empty one.
-   * A broker that has its store there already keeps it. Also refuses a Spring service's directory,
-   * whose messages a broker cannot read.
-   */
-  public static void requireNotAStore(Path storeDirectory) throws IOException {
-    if (BrokerLayout.isServicesStore(storeDirectory) && StoreDirectory.hasIndex(storeDirectory)) {
-      throw new IOException(
-          "%s holds the jobs of a Spring service. Give the broker another directory."
-              .formatted(storeDirectory.getParent()));
-    }
-    if (StoreDirectory.hasIndex(storeDirectory.getParent()) && !Files.exists(storeDirectory)) {
-      throw new IOException(
-          ("%s is itself a store, but a broker keeps its store in the subdirectory 'store'. Set"
-                  + " directory to the parent of 'store', or move this store to NEW/store and set"
-                  + " directory to NEW.")
-              .formatted(storeDirectory.getParent()));
-    }
-  }
-
-  /**
-   * Refuses the directory of a KahaDB, an mKahaDB or KahaDB's scheduler, where the broker would
-   * start without their messages. A broker that has its store there already keeps it.
-   */
-  public static void requireNotKahaDb(Path storeDirectory) throws IOException {
-    if (Files.exists(storeDirectory)) {
-      return;
-    }
-    Path directory = storeDirectory.getParent();
-    // The names of an mKahaDB's stores vary, but it always has a journal in txStore.
-    for (Path candidate : List.of(directory, directory.resolve("txStore"))) {
-      String[] found =
-          candidate.toFile().list((parent, name) -> KAHADB_FILE.matcher(name).matches());
-      if (found != null && found.length > 0) {
-        throw new IOException(
-            ("%s holds KahaDB's files, such as %s, and Levee would start there without their"
-                    + " messages. Nothing was changed. Set directory to a new directory, and copyFrom"
-                    + " to the KahaDB or mKahaDB adapter. See 'Migrate from KahaDB' in start.md, or"
-                    + " for Spring Boot in spring-boot.md.")
-                .formatted(directory, directory.relativize(candidate.resolve(found[0]))));
-      }
-    }
-  }
-
-  /** Refuses unsafe mount options now, because a standby opens the store only when it is needed. */
-  public static void requireSafeMount(Path storeDirectory) throws IOException {
-    try {
-      Mount.of(storeDirectory).requireSafe(storeDirectory);
-    } catch (EngineException e) {
-      throw new IOException(e.detail(), e);
-    }
-  }
-
-  /** Refuses a backup, in which the broker would start with a new, empty store. */
-  public static void requireNotABackup(Path storeDirectory) throws IOException {
-    try {
-      if (!Files.exists(storeDirectory)) {
-        StoreDirectory.refuseBackup(storeDirectory.getParent());
-      }
-    } catch (EngineException e) {
-      throw new IOException(
-          "%1$s is a backup or an archive. Run 'levee restore %1$s NEWDIR/store', and set directory to NEWDIR."
-              .formatted(storeDirectory.getParent()),
-          e);
-    }
-  }
-
-  /**
-   * Refuses a directory that cannot be written. ActiveMQ's locker takes that for a lock that
-   * another broker has, and waits for ever.
-   */
-  public static void requireWritable(Path directory) throws IOException {
-    Path lock = directory.resolve("lock");
-    try {
-      PrivateFiles.createDirectories(directory);
-      if (!Files.exists(lock)) {
-        createIfMissing(lock);
-      }
-    } catch (IOException e) {
-      throw notWritable(directory, e);
-    }
-    if (!Files.isWritable(directory) || !Files.isWritable(lock)) {
-      throw notWritable(directory, null);
-    }
-  }
-
-  private static void createIfMissing(Path lock) throws IOException {
-    try {
-      Files.createFile(lock);
-    } catch (FileAlreadyExistsException e) {
-      return; // another broker was faster
-    }
-  }
-
-  private static IOException notWritable(Path directory, IOException cause) {
-    return new IOException(
-        "Cannot write to %s%s. Mount the disk read-write, or give the broker's user write access to the directory and to the file 'lock' in it."
-            .formatted(directory, cause == null ? "" : " (" + cause + ")"),
-        cause);
-  }
-
   /** Opens the store, and makes one if there is none; or says why not. */
   MessageStore open() throws IOException {
     StartupRepair repair = new StartupRepair(storeDirectory, options);
-    // ExpectedStore has decided that a missing store may be created.
+    // StartDecision has decided that a missing store may be created.
     MessageStore store =
         open((directory, with) ->
             repair.open(() -> LevelDbMessageStore.open(directory, with.withCreateIfMissing(true))));

@@ -62,29 +62,29 @@ public final class StoreCopy implements AutoCloseable {
     void run() throws IOException;
   }
 
-  private final BrokerStores stores;
   private final BrokerService broker;
   private final StoredJobSchedulers jobs;
   private final UnreadJournals unread;
   private final BooleanSupplier givenUp;
-  private FormerSource source;
+  private final FormerSource source;
+  private BrokerStores stores;
 
   /** What must precede the first commit of a client; null if nothing is left. */
   private volatile Step due;
 
   /**
-   * A copy into {@code stores} and {@code jobs}.
+   * A copy of {@code former}, whose scheduled messages go to {@code jobs}.
    *
    * @param broker the one that both stores are of, or null
    * @param givenUp whether it is to end
    */
   public StoreCopy(
-      BrokerStores stores,
+      PersistenceAdapter former,
       StoredJobSchedulers jobs,
       BrokerService broker,
       UnreadJournals unread,
       BooleanSupplier givenUp) {
-    this.stores = stores;
+    this.source = sourceOf(former, broker);
     this.broker = broker;
     this.jobs = jobs;
     this.unread = unread;
@@ -136,47 +136,20 @@ public final class StoreCopy implements AutoCloseable {
     }
   }
 
-  /** Refuses a source that cannot be copied. Compares names, because its jar may be missing. */
-  public static void requireSupported(PersistenceAdapter former) throws IOException {
-    if (!isKahaDb(former) && !isA(former, Set.of(JDBC))) {
-      throw new IOException(
-          ("copyFrom takes a JDBC, KahaDB or mKahaDB store, not %s. Nothing was changed. Remove"
-                  + " copyFrom, and forward the old store's queues from a second broker.")
-              .formatted(former.getClass().getName()));
-    }
+  /** Returns a refusal of a kind of store. Compares names, because its jar may be missing. */
+  public static Optional<String> whyUnsupported(PersistenceAdapter former) {
+    return isKahaDb(former) || isA(former, Set.of(JDBC))
+        ? Optional.empty()
+        : Optional.of(
+            ("copyFrom takes a JDBC, KahaDB or mKahaDB store, not %s. Remove copyFrom, and forward"
+                    + " the old store's queues from a second broker.")
+                .formatted(former.getClass().getName()));
   }
 
-  /**
-   * Refuses a source that is mistyped, or whose messages are in a Levee store, for a broker that
-   * finds none. A store that the refused start had created would hide the same unmounted disk
-   * later.
-   */
-  public static void requireCopyable(
-      PersistenceAdapter former, BrokerService broker, UnreadJournals unread) throws IOException {
-    try (FormerSource source = sourceOf(former, broker)) {
-      if (source.exists() || source.isRetired()) {
-        requireNotCopied(source, false);
-      } else {
-        requireNothingBeside(source, unread);
-      }
-    }
-  }
-
-  private static void requireNothingBeside(FormerSource missing, UnreadJournals unread)
-      throws IOException {
-    refuse(
-        unread
-            .around(missing, false)
-            .map(journals -> "%s in copyFrom has no data. %s".formatted(missing, journals)));
-  }
-
-  /** Whether a broker can run on {@code former}: it has data, and is not retired. */
-  public static boolean isUsable(PersistenceAdapter former, BrokerService broker)
-      throws IOException {
-    requireSupported(former);
-    try (FormerSource source = sourceOf(former, broker)) {
-      return source.exists() && !source.isRetired();
-    }
+  static Optional<String> whyMistyped(FormerSource missing, UnreadJournals unread) {
+    return unread
+        .around(missing, false)
+        .map(journals -> "%s in copyFrom has no data. %s".formatted(missing, journals));
   }
 
   /** For a broker without {@code copyFrom}: keeps ActiveMQ's own configuration from starting. */
@@ -201,19 +174,33 @@ public final class StoreCopy implements AutoCloseable {
     return false;
   }
 
+  /** Locks the source before a copy. Refuses one that is in use, or seems to be the wrong one. */
+  public void claimSource() throws IOException {
+    try {
+      if (source.exists()) {
+        source.lock();
+        source.requirePlausible();
+      }
+    } catch (Exception e) {
+      throw failure(e);
+    }
+  }
+
+  private IOException failure(Exception cause) {
+    return new IOException(
+        "The migration from " + source + " failed: " + cause.getMessage(), cause);
+  }
+
   /**
-   * Copies what {@code former} has, unless that was done before or there is nothing.
+   * Copies the source into {@code target}, unless that was done before or there is nothing.
    *
    * @param withMessages whether more than the scheduled messages is wanted
-   * @param retire whether to retire {@code former} at once, or never; empty for the first commit
+   * @param retire whether to retire the source at once, or never; empty for the first commit
    */
   public void run(
-      PersistenceAdapter former,
-      Path storeDirectory,
-      boolean withMessages,
-      Optional<Boolean> retire)
+      BrokerStores target, Path storeDirectory, boolean withMessages, Optional<Boolean> retire)
       throws Exception {
-    source = sourceOf(former, broker);
+    stores = target;
     Optional<Bytes> state = note(STATE);
     boolean begun = state.equals(Optional.of(BEGUN));
     boolean copied = state.isPresent() && !begun;
@@ -355,7 +342,7 @@ public final class StoreCopy implements AutoCloseable {
     }
   }
 
-  private static void refuse(Optional<String> problem) throws IOException {
+  static void refuse(Optional<String> problem) throws IOException {
     if (problem.isPresent()) {
       throw new IOException(problem.get());
     }
@@ -373,7 +360,7 @@ public final class StoreCopy implements AutoCloseable {
     }
     boolean gone = copied && !foundNothing();
     if (!gone) {
-      requireNothingBeside(source, unread);
+      refuse(whyMistyped(source, unread));
     }
     LOG.warn(
         "Skipping the migration: {} has no data. {}",
@@ -390,7 +377,7 @@ public final class StoreCopy implements AutoCloseable {
         requireUnused();
       }
       throw new IOException(
-          "%s has changed since the migration, or is a different store. Remove copyFrom to keep the messages of the Levee store. To migrate again, move the Levee store away, and set createIfMissing=true for that one start."
+          "%s has changed since the migration, or is a different store. Remove copyFrom to keep the messages of the Levee store. To migrate again, move the Levee store away."
               .formatted(subject(source)));
     }
     LOG.info("Skipping the migration: {} was already copied into this store", source);
@@ -400,13 +387,14 @@ public final class StoreCopy implements AutoCloseable {
   private String copyNow(boolean withMessages, Path storeDirectory) throws Exception {
     if (withMessages || (source.target().isEmpty() && !source.isRetired())) {
       Optional<Bytes> earlier = note(STATE).filter(state -> !state.equals(BEGUN));
-      requireNotCopied(source, earlier.isPresent() && source.isStill(earlier.get().toUtf8()));
+      refuse(
+          whyAlreadyCopied(source, earlier.isPresent() && source.isStill(earlier.get().toUtf8())));
       requireUnused();
       copyAll(withMessages, storeDirectory);
     } else {
       keepClosed();
       LOG.info(
-          "Skipping the migration of {}: it was copied before, and deleteAllMessagesOnStartup is set",
+          "Skipping the migration of {}: it was copied before, and this store is to begin empty",
           source);
     }
     String checksum = source.checksum();
@@ -455,7 +443,7 @@ public final class StoreCopy implements AutoCloseable {
         new ContentCopy(stores, jobs, broker, copied).run(open, withMessages);
       }
     } catch (Exception e) {
-      throw new IOException("The migration from " + source + " failed: " + e.getMessage(), e);
+      throw failure(e);
     }
     stores.flush();
     boolean nothing = withMessages && copied.isEmpty();
@@ -515,9 +503,7 @@ public final class StoreCopy implements AutoCloseable {
   /** Releases the lock of the former store. */
   @Override
   public synchronized void close() throws IOException {
-    if (source != null) {
-      source.close();
-    }
+    source.close();
   }
 
   /** The name of the source at the start of a sentence. */
@@ -527,29 +513,33 @@ public final class StoreCopy implements AutoCloseable {
   }
 
   /** {@code here} is whether the copy that its mark records is the one in this store. */
-  private static void requireNotCopied(FormerSource source, boolean here) throws IOException {
+  static Optional<String> whyAlreadyCopied(FormerSource source, boolean here) throws IOException {
     Optional<String> target = source.target();
     if (source.isRetired() && source.exists() && target.isEmpty()) {
-      throw new IOException(
-          "%s is blocked, but has no mark of a copy, so its messages may be the only ones. To copy them, see \"Undo the retirement\" in levee/docs/rollback.md."
+      return Optional.of(
+          ("%s is blocked, but has changed since a migration or has no mark of one, so its messages"
+                  + " may be the only ones. To copy them, first run 'levee unretire' on its"
+                  + " directory. See \"Undo the retirement\" in levee/docs/rollback.md.")
               .formatted(subject(source)));
     }
     if (source.isRetired()) {
-      throw new IOException(
-          "%s was retired, but this Levee store is not its copy. Check the directory of the Levee store, and that its disk is mounted. If this is the right Levee store, remove copyFrom. To copy the outdated messages again, undo the retirement first."
+      return Optional.of(
+          ("%s was retired, but this Levee store is not its copy. Check the directory of the Levee"
+                  + " store, and that its disk is mounted. If this is the right Levee store, remove"
+                  + " copyFrom.")
               .formatted(subject(source)));
     }
-    if (target.isPresent() && !here) {
-      throw new IOException(
-          "%s was already copied to %s; a second copy would deliver its messages again. Check that Levee's directory leads to that store, and that its disk is mounted. An active and a standby broker must share one directory. To copy it again, delete its mark %s: a file beside KahaDB's journals, or a row in a JDBC store's table of subscriptions. If this is the right Levee store, remove copyFrom."
-              .formatted(subject(source), target.get(), FormerSource.COPIED));
-    }
+    return target
+        .filter(_ -> !here)
+        .map(copy ->
+            "%s was already copied to %s; a second copy would deliver its messages again. Check that Levee's directory leads to that store, and that its disk is mounted. An active and a standby broker must share one directory. To copy it again, delete its mark %s: a file beside KahaDB's journals, or a row in a JDBC store's table of subscriptions. If this is the right Levee store, remove copyFrom."
+                .formatted(subject(source), copy, FormerSource.COPIED));
   }
 
   private void requireUnused() throws IOException {
     if (stores.gate().call(StoreCopy::isUsed)) {
       throw new IOException(
-          "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. The old messages are not in it. Remove copyFrom and follow 'Move queues into a store that is in use' in migration-cases.md, or, if nothing in the Levee store is needed, move it away and set createIfMissing=true for one start."
+          "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. The old messages are not in it. Remove copyFrom and follow 'Move queues into a store that is in use' in migration-cases.md, or, if nothing in the Levee store is needed, move it away."
               .formatted(source));
     }
   }

@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.BrokerLock;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ public final class UnusedCopy {
 
   /** Whether a broker has gone back to {@code former}, the source of this copy. */
   public boolean isOutdatedBy(PersistenceAdapter former, BrokerService broker) {
-    if (!exists()) {
+    if (!exists() || StoreCopy.whyUnsupported(former).isPresent()) {
       return false;
     }
     try (FormerSource source = StoreCopy.sourceOf(former, broker)) {
@@ -69,25 +70,41 @@ public final class UnusedCopy {
     }
   }
 
+  /** Returns why {@link #retireSource} would fail, with the way out. */
+  public Optional<String> whyNotRetirable() throws IOException {
+    if (!exists()) {
+      return Optional.empty();
+    }
+    List<String> lines = Files.readAllLines(file);
+    if (lines.size() < 2) {
+      return refusal("is not retired", "until a client has committed");
+    }
+    FormerDirectory source = source(lines);
+    return source.isUsed()
+            && !JournalBlocker.isBlocked(source.path())
+            && !source.isStill(lines.get(0))
+        ? refusal("was used after the copy", "to copy " + source.path() + " again")
+        : Optional.empty();
+  }
+
+  private static FormerDirectory source(List<String> lines) {
+    List<Path> paths = lines.stream().skip(1).map(Path::of).toList();
+    return new FormerDirectory(paths.get(0), paths.subList(1, paths.size()));
+  }
+
   /** Retires the source if {@code copyFrom} no longer names it. {@code broker} may be null. */
   public void retireSource(BrokerService broker) throws IOException {
     if (!exists()) {
       return;
     }
-    List<String> lines = Files.readAllLines(file);
-    if (lines.size() < 2) {
-      throw refusal("is not retired", "with retireCopyFrom=true for one start");
-    }
-    List<Path> paths = lines.stream().skip(1).map(Path::of).toList();
-    FormerDirectory source = new FormerDirectory(paths.get(0), paths.subList(1, paths.size()));
+    StoreCopy.refuse(whyNotRetirable());
+    FormerDirectory source = source(Files.readAllLines(file));
     if (!source.isUsed()) {
       LOG.warn("Cannot retire the copied store: {} is gone. Start no broker on it.", source.path());
     } else if (!JournalBlocker.isBlocked(source.path())) {
       BrokerLock lock = BrokerLock.take(source.path().toFile());
       try (lock) {
-        if (!source.isStill(lines.get(0))) {
-          throw refusal("was used after the copy", "to copy " + source.path() + " again");
-        }
+        StoreCopy.refuse(whyNotRetirable()); // a broker may have used it until the lock was free
         JournalBlocker.block(source, storeDirectory);
       }
       LOG.info("Retired {}. No broker can start on it.", source.path());
@@ -96,15 +113,18 @@ public final class UnusedCopy {
     end();
   }
 
-  private IOException refusal(String state, String purpose) {
-    return new IOException(
+  private Optional<String> refusal(String state, String purpose) {
+    return Optional.of(
         ("The store in %s is a copy of a store that %s. Put copyFrom back, %s. To leave that store"
                 + " as it is, set retireCopyFrom=false.")
             .formatted(storeDirectory, state, purpose));
   }
 
-  /** Whether {@code former} was written by a rollback, and holds the current messages. */
-  public static boolean isRollback(PersistenceAdapter former) throws IOException {
+  /**
+   * Whether {@code former} holds the current messages after a rollback to {@code target}. A trial
+   * export is outdated while the rollback's own KahaDB is still where it was written.
+   */
+  public static boolean isRollback(PersistenceAdapter former, String target) throws IOException {
     if (!StoreCopy.isKahaDb(former)) {
       return false;
     }
@@ -112,6 +132,7 @@ public final class UnusedCopy {
     return Files.exists(root.resolve(BrokerLayout.EXPORTED_FROM_FILE))
         && !JournalBlocker.isBlocked(root)
         && new FormerDirectory(root).isUsed()
-        && new FormerDirectory(root).target().isEmpty();
+        && new FormerDirectory(root).target().isEmpty()
+        && (!new File(target).exists() || Files.isSameFile(Path.of(target), root));
   }
 }

@@ -1,8 +1,11 @@
 package io.levee.cli.console;
 
 import io.levee.engine.EngineException;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.store.PlainText;
 import io.levee.store.StoreException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -28,6 +31,10 @@ public final class ErrorLine {
   /** The message on one line, without leading error codes. */
   private static String message(Throwable failure) {
     String text = failure.getMessage();
+    if (failure instanceof AccessDeniedException denied && denied.getFile() != null) {
+      // Its message is only the path.
+      text = PrivateFiles.denial(Path.of(denied.getFile())).orElse("Permission denied: " + text);
+    }
     return text == null || text.isBlank()
         ? failure.getClass().getSimpleName()
         : PlainText.of(

@@ -1,6 +1,7 @@
 package io.levee.cli.option;
 
 import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.store.PlainText;
 import java.io.IOException;
@@ -42,7 +43,18 @@ public final class StoreConverter implements ITypeConverter<Path> {
         found.putIfAbsent(each.toRealPath(), each);
       }
     }
-    if (found.isEmpty() || isLevees(named)) {
+    if (isLevees(named)) {
+      return named;
+    }
+    for (Path each : candidates) {
+      // The command then says that this user may not read it, and not that there is no store.
+      if (Files.isDirectory(each)
+          && PrivateFiles.denial(each).isPresent()
+          && (each.endsWith(DEFAULT_NAME) || (found.isEmpty() && !each.endsWith("lost+found")))) {
+        return each;
+      }
+    }
+    if (found.isEmpty()) {
       return named;
     }
     if (found.size() > 1) {

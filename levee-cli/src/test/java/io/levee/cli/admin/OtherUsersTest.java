@@ -114,6 +114,33 @@ final class OtherUsersTest {
   }
 
   @Test
+  void aStrangerIsToldOfThePermissionAndNotOfAMissingStore() throws Exception {
+    directory("closed", BROKER.id(), 0755);
+    Files.writeString(
+        root.resolve("one.jsonl"), "{\"destination\": \"orders\", \"body\": \"one\"}\n");
+    chmod(root.resolve("one.jsonl"), 0644);
+    BROKER.does("import one.jsonl closed/levee --create");
+    BROKER.does("backup closed/levee closed/backup");
+
+    for (String command :
+        List.of(
+            "stats closed",
+            "browse closed/levee orders",
+            "check closed/levee/store",
+            "purge closed/levee orders --yes",
+            "backup --verify closed/backup",
+            "restore closed/backup restored",
+            "broker --directory closed/levee --port 0")) {
+      Result result = STRANGER.run(levee(command));
+      assertThat(result.output())
+          .as(command)
+          .contains("Permission denied", "Run as user " + BROKER.id())
+          .doesNotContain("no store", "no Levee store");
+      assertThat(result.status()).as(command).isEqualTo(Exit.FAILED);
+    }
+  }
+
+  @Test
   void anOperatorInTheGroupWorksWithARunningBrokerAndAStrangerReadsNoCopy() throws Exception {
     directory("data", BROKER.id(), 0755);
     directory("copies", OPERATOR.id(), 0755);

@@ -5,6 +5,7 @@ import static io.levee.ratis.node.NodeErrors.refusal;
 import io.levee.engine.Engine;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
 import io.levee.ratis.directory.Identity;
@@ -93,10 +94,12 @@ final class Joining {
       throw refusal(
           ("Node %s has no store in %s, and no peer has one, but createIfMissing is false or this"
                   + " broker has had a store. Check that the disks are mounted, or"
-                  + " restore the store. For a deliberate new start with an empty cluster, set"
-                  + " createIfMissing=true for that one start (levee.create-if-missing,"
-                  + " --create-if-missing).")
-              .formatted(node.self().id(), directory.store()));
+                  + " restore the store. To found an empty cluster deliberately, create the empty file"
+                  + " %s for a broker, or set createIfMissing=true for one start.")
+              .formatted(
+                  node.self().id(),
+                  directory.store(),
+                  directory.root().resolve(BrokerLayout.CREATE_FILE)));
     }
     return cluster;
   }

@@ -105,7 +105,9 @@ final class MissingStoreTest extends FaultCase {
 
     configure(settings);
     assertThat(refusal())
-        .hasMessageContainingAll("There is no store in " + store(), "createIfMissing=true");
+        .hasMessageContainingAll(
+            "There is no store in " + store(),
+            "create the empty file " + adapterDirectory().resolve("create-store"));
     assertThat(files()).isEqualTo(before);
 
     Files.move(directory.resolve("disk"), directory.resolve(mount), REPLACE_EXISTING);

@@ -130,7 +130,8 @@ final class UnmountedVolumeTest {
     unmount();
 
     assertThat(start(kind))
-        .contains("on the mount " + volume + ", which is not mounted", "createIfMissing=true");
+        .contains("on the mount " + volume + ", which is not mounted")
+        .contains(kind.equals("library") ? "createIfMissing=true" : "create-store");
     assertThat(volume.resolve("levee")).doesNotExist();
 
     mountVolume();
@@ -175,6 +176,25 @@ final class UnmountedVolumeTest {
     unmount();
 
     refusalNamesTheMount("installed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"installed", "library"})
+  void onlyTheCurrentCopyStartsWhereTheVolumeWasWhateverItsFileTimes(String kind)
+      throws IOException {
+    mountVolume();
+    assertThat(start(kind)).contains("result: started");
+    Launcher.of("cp", "-r", volume.toString(), root.resolve("earlier").toString()).run();
+    assertThat(start(kind)).contains("result: started");
+    unmount();
+
+    Launcher.of("cp", "-r", root.resolve("earlier") + "/.", volume.toString()).run();
+    assertThat(start(kind)).contains("is outdated", "which is not mounted");
+
+    DurableFiles.deleteTree(volume);
+    Launcher.of("cp", "-r", root.resolve("disk").toString(), volume.toString()).run();
+    Launcher.of("find", volume.toString(), "-exec", "touch", "-d", "2001-01-01", "{}", "+").run();
+    assertThat(start(kind)).contains("result: started");
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DiskSpace;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.Mount;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.directory.UninterruptibleIo;
 import io.levee.leveldb.engine.index.Index;
@@ -23,6 +24,7 @@ import io.levee.leveldb.engine.index.jni.IndexLibraries;
 import io.levee.leveldb.engine.log.CommitLog;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +84,12 @@ record Opening(
   }
 
   private EngineException unusable(IOException e) {
-    return new EngineException(Code.DIRECTORY, directory + " cannot be used as a store: " + e, e);
+    Optional<String> denial =
+        e instanceof AccessDeniedException denied && denied.getFile() != null
+            ? PrivateFiles.denial(Path.of(denied.getFile()))
+            : Optional.empty();
+    return new EngineException(
+        Code.DIRECTORY, denial.orElse(directory + " cannot be used as a store: " + e), e);
   }
 
   private OpenedEngine openReadOnly() throws IOException {

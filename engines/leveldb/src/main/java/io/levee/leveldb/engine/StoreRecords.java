@@ -2,9 +2,11 @@ package io.levee.leveldb.engine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.util.stream.Collectors.joining;
 
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Mount;
+import io.levee.leveldb.engine.log.LogVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,12 +14,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records outside a store that a broker or a program has it, and on which mount. A record is a file
- * of two lines: the store's path and its mount point.
+ * Records outside a store that a broker or a program has it. A record is a text file with one
+ * paragraph for the current store, and one for each of the last few before it:
+ *
+ * <pre>
+ *   the store's path
+ *   its mount point
+ *   its {@link LogVersion} and its id, which a restore keeps, or "-"    not before 3.0
+ *   the record's own path                                               not before 3.0
+ * </pre>
  *
  * <p>A broker has one in its data directory. That may be on the store's volume too, so a store on a
  * volume of its own gets one elsewhere: in ActiveMQ's {@code conf} if that is writable, or else in
@@ -27,6 +38,11 @@ public final class StoreRecords {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreRecords.class);
 
+  private static final int MAX_ENTRIES = 8;
+  private static final String NO_ID = "-";
+  private static final Pattern VERSION =
+      Pattern.compile("(\\p{XDigit}{1,16}) (\\d{1,18}) (\\d{1,18}) (\\S+)");
+
   /**
    * Where a record can be.
    *
@@ -35,7 +51,14 @@ public final class StoreRecords {
    */
   private record Place(Path file, boolean forVolume, boolean shared) {}
 
-  private record Entry(Place place, Path store, Path mount) {
+  /** {@code inherited} is true if the entry came with a copy of the whole data directory. */
+  private record Entry(
+      Place place,
+      Path store,
+      Path mount,
+      Optional<LogVersion> version,
+      String id,
+      boolean inherited) {
 
     boolean isUnmounted() throws IOException {
       return !Mount.pointOf(mount).equals(mount);
@@ -49,6 +72,34 @@ public final class StoreRecords {
               && !place
                   .file()
                   .startsWith(temporary.resolve(temporary.relativize(store).getName(0))));
+    }
+
+    boolean hasLogOf(Optional<LogVersion> other) {
+      return other.isPresent()
+          && version.map(LogVersion::logId).equals(other.map(LogVersion::logId));
+    }
+
+    /** Whether this store was restored or repaired from {@code former}, or took its place. */
+    boolean succeeds(Entry former) {
+      return store.equals(former.store) || (!id.equals(NO_ID) && id.equals(former.id));
+    }
+
+    String text() {
+      return "%s\n%s\n%s\n%s\n"
+          .formatted(
+              store,
+              mount,
+              version
+                  .map(v ->
+                      Long.toHexString(v.logId())
+                          + " "
+                          + v.commits()
+                          + " "
+                          + v.segment()
+                          + " "
+                          + id)
+                  .orElse(NO_ID),
+              place.file());
     }
   }
 
@@ -104,9 +155,9 @@ public final class StoreRecords {
 
   /** Names the mount of the recorded store if it is gone. */
   public Optional<String> lostMount() throws IOException {
-    for (Entry entry : entries()) {
+    for (Entry entry : current()) {
       if (entry.isUnmounted()) {
-        return Optional.of(describe(entry) + ", which is not mounted");
+        return Optional.of(describe(entry));
       }
     }
     return Optional.empty();
@@ -114,87 +165,165 @@ public final class StoreRecords {
 
   /** Names the recorded store, unless that was given up for another directory. */
   public Optional<String> earlierStore() throws IOException {
-    return entries().stream()
-        .filter(entry -> !entry.place().shared())
-        .filter(entry -> entry.store().equals(store) || !entry.isDisposed())
-        .map(this::describe)
-        .findFirst();
+    for (Entry entry : current()) {
+      if (!entry.place().shared() && (entry.store().equals(store) || !entry.isDisposed())) {
+        return Optional.of(describe(entry));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Names the recorded store if it still exists, and is not the one in this directory. */
+  public Optional<String> otherStore() throws IOException {
+    for (Entry entry : current()) {
+      if (isElsewhere(entry)) {
+        return Optional.of(describe(entry));
+      }
+    }
+    return Optional.empty();
   }
 
   /**
-   * Refuses the store of the broker {@code owner} while this broker's own still exists. A standby
-   * or a renamed broker has no other store, and so may take it over.
+   * Returns a refusal if the store is older than a recorded one that still exists, or may exist on
+   * a mount that is gone.
    */
-  public void requireNoOtherStore(String owner) throws IOException {
-    for (Entry entry : entries()) {
-      if (!entry.isDisposed() && !Files.isSameFile(entry.store(), store)) {
-        throw new IOException(
-            ("The store in %s belongs to broker '%s', and %s. Nothing was changed. Correct the"
-                    + " directory. To leave the former store deliberately, delete %s.")
-                .formatted(store, owner, describe(entry), entry.place().file()));
+  public Optional<String> outdated() throws IOException {
+    for (Place place : places) {
+      List<Entry> history = read(place);
+      for (int at = 0; at < history.size(); at++) {
+        Entry entry = history.get(at);
+        if (!entry.inherited() && isNewer(entry, history.subList(at + 1, history.size()))) {
+          return Optional.of(
+              ("The store in %s is outdated, and would deliver consumed messages again: %s. %s To"
+                      + " go back to the outdated store and leave the newer messages behind, %s.")
+                  .formatted(
+                      store,
+                      describe(entry),
+                      entry.isUnmounted() ? "Mount it." : "Use that newer store.",
+                      howToForget()));
+        }
       }
     }
+    return Optional.empty();
   }
 
-  private String describe(Entry entry) {
-    return "%s records that this %s had one %s, on the mount %s"
+  private boolean isNewer(Entry entry, List<Entry> before) throws IOException {
+    boolean unmounted = entry.isUnmounted();
+    if (entry.version().isEmpty()) { // it cannot tell a current copy from what the mount hid
+      return unmounted && entry.store().equals(store);
+    }
+    if (!unmounted && !isElsewhere(entry)) {
+      return false;
+    }
+    // In this order, because both paths can lead to one running store.
+    Optional<LogVersion> theirs = unmounted ? entry.version() : LogVersion.of(entry.store());
+    Optional<LogVersion> ours = LogVersion.of(store);
+    return entry.hasLogOf(theirs)
+        && (ours.filter(own -> own.precedes(theirs.get())).isPresent()
+            || before.stream().anyMatch(former -> former.hasLogOf(ours) && entry.succeeds(former)));
+  }
+
+  private boolean isElsewhere(Entry entry) throws IOException {
+    return !entry.isDisposed() && !Files.isSameFile(entry.store(), store);
+  }
+
+  /** The step after which no record stands in the way of the store in this directory. */
+  public String howToForget() {
+    return places.stream()
+        .map(Place::file)
+        .filter(Files::exists)
+        .map(Path::toString)
+        .collect(joining(" and ", "delete ", ""));
+  }
+
+  private String describe(Entry entry) throws IOException {
+    return "%s records that this %s had one %s, on the mount %s%s"
         .formatted(
             entry.place().file(),
             owner,
             entry.store().equals(store) ? "there" : "in " + entry.store(),
-            entry.mount());
+            entry.mount(),
+            entry.isUnmounted() ? ", which is not mounted" : "");
   }
 
-  /**
-   * Refuses a store that the recorded mount used to hide, such as the original of a move to that
-   * volume. A store that was restored or copied there is newer than the record.
-   */
-  public void requireNotBeneathMount() throws IOException {
-    for (Entry entry : entries()) {
-      if (entry.store().equals(store)
-          && entry.isUnmounted()
-          && Files.exists(store)
-          && Files.getLastModifiedTime(store)
-                  .compareTo(Files.getLastModifiedTime(entry.place().file()))
-              < 0) {
-        throw new IOException(
-            ("The store in %s is outdated: %s, which is not mounted. Nothing was changed. Mount it."
-                    + " To use the outdated store deliberately, touch its directory.")
-                .formatted(store, describe(entry)));
-      }
-    }
-  }
-
-  private List<Entry> entries() throws IOException {
+  private List<Entry> current() throws IOException {
     List<Entry> entries = new ArrayList<>();
     for (Place place : places) {
-      if (Files.exists(place.file())) {
-        List<String> lines = read(place).lines().map(String::strip).toList();
-        // A damaged record still shows that there was a store.
-        boolean whole = lines.size() == 2 && lines.stream().noneMatch(line -> line.contains("\0"));
-        entries.add(
-            whole
-                ? new Entry(place, absolute(lines.get(0)), absolute(lines.get(1)))
-                : new Entry(place, store, Mount.pointOf(store)));
+      read(place).stream().findFirst().ifPresent(entries::add);
+    }
+    return entries;
+  }
+
+  /** The current store comes first. */
+  private List<Entry> read(Place place) throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    if (Files.exists(place.file())) {
+      for (String paragraph : text(place).strip().split("\\r?\\n\\r?\\n", -1)) {
+        entries.add(parse(place, paragraph));
       }
     }
     return entries;
   }
 
-  private static String read(Place place) throws IOException {
+  private Entry parse(Place place, String paragraph) throws IOException {
+    List<String> lines = paragraph.lines().map(String::strip).toList();
+    if ((lines.size() != 2 && lines.size() != 4) || paragraph.contains("\0")) {
+      // A damaged record still shows that there was a store.
+      return new Entry(place, store, Mount.pointOf(store), Optional.empty(), NO_ID, false);
+    }
+    Matcher fields = VERSION.matcher(lines.size() == 4 ? lines.get(2) : "");
+    Optional<LogVersion> version =
+        fields.matches()
+            ? Optional.of(
+                new LogVersion(
+                    Long.parseUnsignedLong(fields.group(1), 16),
+                    Long.parseLong(fields.group(2)),
+                    Long.parseLong(fields.group(3))))
+            : Optional.empty();
+    Path writtenTo = lines.size() == 4 ? absolute(lines.get(3)) : place.file();
+    return new Entry(
+        place,
+        absolute(lines.get(0)),
+        absolute(lines.get(1)),
+        version,
+        version.isPresent() ? fields.group(4) : NO_ID,
+        Files.exists(writtenTo) && !Files.isSameFile(writtenTo, place.file()));
+  }
+
+  private static String text(Place place) throws IOException {
     return new String(Files.readAllBytes(place.file()), UTF_8);
   }
 
+  /** Records the store as the current one. {@code id} is empty if the store is not open. */
+  public void write(Optional<String> id) {
+    update(id, false);
+  }
+
+  /** Records how far the current store has got. Does nothing if its disk has gone meanwhile. */
+  public void advance() {
+    update(Optional.empty(), true);
+  }
+
   /** Only warns of a failure, because a store must also open on a full disk. */
-  public void write() {
+  private void update(Optional<String> id, boolean onlyAdvance) {
+    Optional<LogVersion> version = LogVersion.of(store);
     for (Place place : places) {
       try {
         Path mount = Mount.pointOf(store);
+        List<Entry> history = new ArrayList<>(read(place));
+        Optional<Entry> same = history.stream().filter(old -> old.hasLogOf(version)).findFirst();
+        if (onlyAdvance && same.filter(old -> old.mount().equals(mount)).isEmpty()) {
+          continue;
+        }
         if (place.forVolume() && mount.equals(Mount.pointOf(place.file()))) {
           Files.deleteIfExists(place.file());
-        } else {
-          replace(place, store + "\n" + mount + "\n");
+          continue;
         }
+        history.removeIf(
+            old -> old.inherited() || old.version().isEmpty() || old.hasLogOf(version));
+        String known = id.or(() -> same.map(Entry::id)).orElse(NO_ID);
+        history.addFirst(new Entry(place, store, mount, version, known, false));
+        replace(place, history.stream().limit(MAX_ENTRIES).map(Entry::text).collect(joining("\n")));
       } catch (IOException e) {
         LOG.warn(
             "Cannot record the store in {}: {}. Make that directory writable, or set"
@@ -207,7 +336,7 @@ public final class StoreRecords {
 
   private static void replace(Place place, String text) throws IOException {
     Path file = place.file();
-    if (!Files.exists(file) || !read(place).equals(text)) {
+    if (!Files.exists(file) || !text(place).equals(text)) {
       Path next = file.resolveSibling(file.getFileName() + ".new");
       if (!Files.isDirectory(file.getParent())) {
         Files.createDirectories(file.getParent());

@@ -582,7 +582,7 @@ final class JdbcCopyTest extends MigrationCase {
     sendThrough(jdbc(), "old");
     migrate(jdbc());
     stop();
-    assertThat(refusal()).hasMessageContaining("Put copyFrom back, with retireCopyFrom=true");
+    assertThat(refusal()).hasMessageContaining("Put copyFrom back, until a client has committed");
     sendThrough(jdbc(), "after going back");
 
     migrate(jdbc());

@@ -78,7 +78,8 @@ final class UnreadJournalsTest extends MigrationCase {
     copyAndRetire(element(wrong));
     assertThat(refusal()).hasMessageContaining("has not read the journals in");
 
-    adapter.setCreateIfMissing(false);
+    // That a filter hides a store shows only once the copy has begun.
+    assertThat(Files.exists(adapterDirectory())).isEqualTo(wrong.equals("orders rest"));
     assertMigrates(element(right));
   }
 

@@ -3,6 +3,7 @@ package io.levee.leveldb.engine.backup;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.DirectoryLock;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
@@ -24,12 +25,11 @@ public final class BackupReader implements AutoCloseable {
 
   /** Opens the backup in {@code directory} and verifies its manifest. */
   public static BackupReader open(Path directory) throws IOException {
+    PrivateFiles.requireReadable(directory);
     BackupFiles files = new BackupFiles(directory);
     if (!StoreDirectory.hasBackupFiles(directory)) {
       throw new EngineException(
-          Code.DIRECTORY,
-          "There is no Levee backup in %s. Check the path and its permissions."
-              .formatted(directory));
+          Code.DIRECTORY, "There is no Levee backup in %s. Check the path.".formatted(directory));
     }
     DirectoryLock lock = files.lock(false);
     try {

@@ -21,6 +21,9 @@ public final class BrokerLayout {
   /** The file that the active broker locks. */
   public static final String LOCK_FILE = "lock";
 
+  /** The empty file with which an operator allows the next start to create a store. */
+  public static final String CREATE_FILE = "create-store";
+
   /** The file that identifies a cluster node. */
   public static final String NODE_FILE = "replica.properties";
 

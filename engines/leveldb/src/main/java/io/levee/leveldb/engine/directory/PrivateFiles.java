@@ -6,7 +6,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -83,6 +85,46 @@ public final class PrivateFiles {
         && !canRead(BrokerLayout.storeIn(source).toRealPath(), OptionalInt.empty())) {
       withdraw(directory, OTHERS);
     }
+  }
+
+  /**
+   * Returns an error if this user may not read {@code path}, or may not enter a directory above it.
+   * Other checks would take such a store for a missing one.
+   */
+  public static Optional<String> denial(Path path) {
+    Path closed = path.toAbsolutePath();
+    while (!Files.exists(closed) && closed.getParent() != null) {
+      closed = closed.getParent();
+    }
+    boolean enters = !Files.isDirectory(closed) || Files.isExecutable(closed);
+    if (enters && (!Files.exists(path) || Files.isReadable(path))) {
+      return Optional.empty();
+    }
+    String remedy = "Run as its owner, or grant this user access.";
+    try {
+      if (hasModes(closed)) {
+        PosixFileAttributes rights = Files.readAttributes(closed, PosixFileAttributes.class);
+        remedy =
+            ("It belongs to user %1$s and group %2$s, with the mode %3$s. Run as user %1$s, or"
+                    + " as a member of that group if it has access.")
+                .formatted(
+                    rights.owner().getName(),
+                    rights.group().getName(),
+                    PosixFilePermissions.toString(rights.permissions()));
+      }
+    } catch (IOException e) {
+      log.debug("Cannot read the owner of {}", closed, e);
+    }
+    return Optional.of(
+        "Permission denied: this user may not read %s. %s".formatted(closed, remedy));
+  }
+
+  /** Throws the {@link #denial}, if there is one. */
+  public static void requireReadable(Path path) {
+    denial(path)
+        .ifPresent(text -> {
+          throw TargetChecks.refusal(text);
+        });
   }
 
   /** Creates a file, which must not exist, that only its owner can read. */

@@ -186,6 +186,7 @@ public final class StoreDirectory {
   }
 
   private static void refuseFile(Path path) {
+    PrivateFiles.requireReadable(path);
     if (Files.exists(path) && !Files.isDirectory(path)) {
       throw new EngineException(Code.DIRECTORY, path + " is not a directory");
     }
