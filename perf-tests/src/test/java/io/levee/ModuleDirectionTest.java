@@ -1,9 +1,11 @@
 package io.levee;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -22,6 +24,30 @@ class ModuleDirectionTest {
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .importPackages("io.levee");
+
+  /** These calls can write a final field. A {@code VarHandle} cannot, so use that. */
+  @Test
+  void noShippedClassCanWriteAFinalField() {
+    String setter =
+        "(java\\.lang\\.reflect\\.Field\\.set(?!Accessible)\\w*|.*\\.unreflectSetter|.*\\.Unsafe\\.\\w+"
+            + "|.*ReflectionUtils\\.setField|.*DirectFieldAccessor\\..*)\\(.*";
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("io.levee.faults..", "io.levee.perf..", "io.levee.system..")
+        .should()
+        .accessTargetWhere(
+            describe("sets a field", access -> access.getTarget().getFullName().matches(setter)))
+        .because("Java 26 warns of a write to a final field, and a later Java forbids it")
+        .check(LEVEE);
+    noFields()
+        .that()
+        .areAnnotatedWith(
+            describe("injected", mark -> mark.getRawType().getName().startsWith("picocli.")))
+        .should()
+        .beFinal()
+        .because("picocli sets them by reflection")
+        .check(LEVEE);
+  }
 
   @Test
   void theApiStandsOnTheJdkAlone() {

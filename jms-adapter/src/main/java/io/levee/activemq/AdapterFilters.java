@@ -60,7 +60,7 @@ final class AdapterFilters {
         (Own)
             next -> {
               uninstall(broker); // the chain is complete, and programs index getPlugins()
-              QueueFactory.install(broker, settings.looksAhead());
+              QueueFactory.requireInstalled(broker);
               handle.quotas().attach();
               Broker chain = abovePlugins(next, handle, clients);
               return mayReplicate(handle)

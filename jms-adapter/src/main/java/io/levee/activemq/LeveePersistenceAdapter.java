@@ -5,6 +5,7 @@ import io.levee.activemq.admin.AdapterMBean;
 import io.levee.activemq.admin.BranchControl;
 import io.levee.activemq.admin.BrokerEditor;
 import io.levee.activemq.admin.MonitorEndpoint;
+import io.levee.activemq.admin.QueueFactory;
 import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.destination.LazyTransactionStore;
@@ -131,6 +132,15 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   public LeveePersistenceAdapter() {
     setLockKeepAlivePeriod(LOCK_KEEP_ALIVE_MILLIS);
+  }
+
+  /** The broker calls this when it gets the adapter. */
+  @Override
+  public void setBrokerService(BrokerService broker) {
+    super.setBrokerService(broker);
+    if (broker != null) {
+      QueueFactory.install(broker, this::looksAhead);
+    }
   }
 
   /**

@@ -1,62 +1,52 @@
 package io.levee.activemq.admin;
 
-import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.destination.QueueStoreAdapter;
-import io.levee.activemq.host.CursorMembers;
+import io.levee.activemq.host.DeferredFactory;
 import io.levee.activemq.host.PrivateMembers;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.broker.region.AbstractRegion;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFactory;
 import org.apache.activemq.broker.region.DestinationFactoryImpl;
 import org.apache.activemq.broker.region.DestinationStatistics;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.MessageStore;
-import org.apache.activemq.store.PersistenceAdapter;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Makes the broker create each queue of the store as an {@link EditableQueue}. */
 public final class QueueFactory extends DestinationFactoryImpl {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-
   private final BrokerService service;
   private final boolean looksAhead;
 
-  private QueueFactory(BrokerService service, PersistenceAdapter adapter, boolean looksAhead) {
-    super(service, service.getTaskRunnerFactory(), adapter);
+  private QueueFactory(BrokerService service, boolean looksAhead) throws IOException {
+    super(service, service.getTaskRunnerFactory(), service.getPersistenceAdapter());
     this.service = service;
     this.looksAhead = looksAhead;
   }
 
-  /** Call before the first queue is created. Leaves a custom destination factory in place. */
-  public static void install(BrokerService broker, boolean looksAhead) {
-    try {
-      PrivateMembers.requireAll();
-      CursorMembers.requireAll();
-      if (broker.getRegionBroker() instanceof RegionBroker regions
-          && regions.getQueueRegion() instanceof AbstractRegion queues) {
-        DestinationFactory stock = PrivateMembers.destinationFactory(regions);
-        if (stock.getClass() == DestinationFactoryImpl.class) {
-          QueueFactory own =
-              new QueueFactory(
-                  broker, ((DestinationFactoryImpl) stock).getPersistenceAdapter(), looksAhead);
-          own.setRegionBroker(regions);
-          CursorMembers.replaceFactory(queues, stock, own);
-        }
-      }
-    } catch (IOException | IllegalAccessException e) {
-      LOG.warn(
-          "JMX operations reach only the messages that fit into memory. Use the levee command for"
-              + " larger queues.",
-          e);
+  /** Call when the broker gets its adapter. Leaves a custom destination factory in place. */
+  public static void install(BrokerService broker, BooleanSupplier looksAhead) {
+    DestinationFactory current = PrivateMembers.destinationFactory(broker);
+    if (current == null || current instanceof DeferredFactory || isStock(current)) {
+      broker.setDestinationFactory(
+          new DeferredFactory(() -> new QueueFactory(broker, looksAhead.getAsBoolean())));
     }
+  }
+
+  /** Call when the broker has built its regions, whose factory is final. */
+  public static void requireInstalled(BrokerService broker) throws IOException {
+    if (isStock(PrivateMembers.destinationFactory(broker))) {
+      throw new IOException(
+          "The broker uses ActiveMQ's own destination factory, whose queues cannot move messages atomically. Do not set a DestinationFactoryImpl. With a persistenceFactory, call getPersistenceAdapter() before getBroker().");
+    }
+  }
+
+  private static boolean isStock(DestinationFactory factory) {
+    return factory != null && factory.getClass() == DestinationFactoryImpl.class;
   }
 
   @Override

@@ -2,14 +2,11 @@ package io.levee.activemq.host;
 
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
-import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.apache.activemq.broker.region.AbstractRegion;
-import org.apache.activemq.broker.region.DestinationFactory;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.broker.region.Queue;
@@ -48,23 +45,12 @@ public final class CursorMembers {
   private static final VarHandle SIZE = LOOKUP.field(AbstractStoreCursor.class, "size", int.class);
   private static final VarHandle PENDING_LOCK =
       LOOKUP.field(PrefetchSubscription.class, "pendingLock", Object.class);
-  private static final Field FACTORY =
-      LOOKUP.finalField(AbstractRegion.class, "destinationFactory");
 
   private CursorMembers() {}
 
   /** Throws unless the ActiveMQ on the class path has every member. */
   public static void requireAll() throws IOException {
     LOOKUP.requireAll();
-  }
-
-  /** Replaces the factory of a region, if it is {@code stock}. Plug-ins come too late to set it. */
-  public static void replaceFactory(
-      AbstractRegion region, DestinationFactory stock, DestinationFactory factory)
-      throws IllegalAccessException {
-    if (stock.equals(FACTORY.get(region))) {
-      FACTORY.set(region, factory);
-    }
   }
 
   /** Guards {@link #undispatched}. The queue takes it first. */

@@ -3,7 +3,6 @@ package io.levee.activemq.host;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,17 +28,6 @@ final class MemberLookup {
     return find(
         owner.getName() + "." + name,
         () -> in(owner).unreflectVarHandle(owner.getDeclaredField(name)));
-  }
-
-  /** Finds a final field that is to be written, which a {@link VarHandle} cannot do. */
-  Field finalField(Class<?> owner, String name) {
-    return find(
-        owner.getName() + "." + name,
-        () -> {
-          Field field = owner.getDeclaredField(name);
-          field.setAccessible(true);
-          return field;
-        });
   }
 
   /** Finds a field of a nested class that is not public. */

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFactory;
@@ -61,7 +62,7 @@ public final class PrivateMembers {
   private static final VarHandle TOPICS =
       LOOKUP.field(StoreDurableSubscriberCursor.class, "topics", Map.class);
   private static final VarHandle DESTINATION_FACTORY =
-      LOOKUP.field(RegionBroker.class, "destinationFactory", DestinationFactory.class);
+      LOOKUP.field(BrokerService.class, "destinationFactory", DestinationFactory.class);
   private static final VarHandle SEQUENCE_GENERATOR =
       LOOKUP.field(RegionBroker.class, "sequenceGenerator", LongSequenceGenerator.class);
   private static final VarHandle CLEANUP_TIMER =
@@ -195,8 +196,11 @@ public final class PrivateMembers {
     return Optional.of(subscription.getPending());
   }
 
-  public static DestinationFactory destinationFactory(RegionBroker broker) {
-    return (DestinationFactory) DESTINATION_FACTORY.get(broker);
+  /** Returns null if none is set. May be called before {@link #requireAll}. */
+  public static DestinationFactory destinationFactory(BrokerService broker) {
+    return DESTINATION_FACTORY == null
+        ? null
+        : (DestinationFactory) DESTINATION_FACTORY.get(broker);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.levee.activemq.logtopic;
 
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.host.DeferredFactory;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.logtopic.LoggedCustomTopic.MovedSubscriptions;
 import jakarta.jms.InvalidDestinationException;
@@ -17,7 +18,6 @@ import org.apache.activemq.broker.jmx.ManagedRegionBroker;
 import org.apache.activemq.broker.region.AbstractRegion;
 import org.apache.activemq.broker.region.CompositeDestinationInterceptor;
 import org.apache.activemq.broker.region.Destination;
-import org.apache.activemq.broker.region.DestinationFactoryImpl;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Subscription;
@@ -290,7 +290,8 @@ public final class ReplayBroker extends BrokerFilter {
     }
 
     private boolean hasDefaultFactory() {
-      return PrivateMembers.destinationFactory(regions).getClass() == DestinationFactoryImpl.class;
+      return PrivateMembers.destinationFactory(regions.getBrokerService())
+          instanceof DeferredFactory;
     }
 
     private LoggedTopic replace(Topic plain) throws Exception {

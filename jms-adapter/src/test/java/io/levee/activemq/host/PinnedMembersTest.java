@@ -23,10 +23,10 @@ final class PinnedMembersTest {
       AbstractJDBCLocker.dataSource
       AbstractJDBCLocker.statements
       AbstractPendingMessageCursor.last
-      AbstractRegion.destinationFactory
       AbstractStoreCursor.batchList
       AbstractStoreCursor.lastCachedIds
       AbstractStoreCursor.size
+      BrokerService.destinationFactory
       BrokerService.isScopeXaTransactionsByUser
       CursorAddSync.messageContext
       MultiKahaDBPersistenceAdapter.destinationMap
@@ -47,7 +47,6 @@ final class PinnedMembersTest {
       Queue.resetNeeded
       Queue.sendLock
       QueueDispatchPendingList.redeliveredWaitingDispatch
-      RegionBroker.destinationFactory
       RegionBroker.sequenceGenerator
       SchedulerBroker.scheduledJob
       SecurityContext.getAuthenticatedUserName

@@ -8,6 +8,7 @@ import java.lang.instrument.Instrumentation;
 import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.asm.Advice.AssignReturned;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.PersistenceAdapter;
 
 /**
@@ -27,6 +28,7 @@ public final class StoreAgent {
     String broker = "org.apache.activemq.broker.BrokerService";
     AgentBuilder agent = new AgentBuilder.Default().disableClassFormatChanges();
     agent = advise(agent, broker, "createPersistenceAdapter", Created.class);
+    agent = advise(agent, broker, "createBroker", Building.class);
     agent = advise(agent, broker, "setPersistenceAdapter", Given.class);
     agent = advise(agent, kahaDb + "KahaDBPersistenceAdapter", "setDirectory", DirectorySet.class);
     agent =
@@ -52,6 +54,14 @@ public final class StoreAgent {
     static PersistenceAdapter instead(@Advice.Return PersistenceAdapter created)
         throws IOException {
       return StandIns.of(created);
+    }
+  }
+
+  /** Levee's adapter must exist before the broker chooses its destination factory. */
+  private static final class Building {
+    @Advice.OnMethodEnter
+    static void createTheAdapter(@Advice.This BrokerService broker) throws IOException {
+      broker.getPersistenceAdapter();
     }
   }
 
