@@ -7,12 +7,16 @@ import io.levee.activemq.limit.BudgetedQueue;
 import io.levee.activemq.lookahead.GroupOwners;
 import io.levee.activemq.lookahead.Lookahead;
 import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.transaction.PreparedBranches;
 import io.levee.leveldb.edit.Subject;
+import io.levee.store.Position;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
@@ -76,7 +80,45 @@ final class EditableQueue extends BudgetedQueue {
 
   @Override
   public void purge() throws Exception {
+    if (!prepared().isEmpty()) {
+      purgeHeld(_ -> true);
+    }
     lookahead.withoutShortcut(super::purge);
+  }
+
+  /**
+   * Purges the {@code wanted} messages that branches hold, and returns them. They stay in the store
+   * until their branches end, and no rollback delivers them.
+   */
+  Set<Position> purgeHeld(Predicate<Position> wanted) throws IOException {
+    Set<Position> purged =
+        new HashSet<>(
+            prepared().purgeRecovered(at -> at.destinationId() == stored.id() && wanted.test(at)));
+    for (MessageReference each : pagedIn()) {
+      if (each instanceof QueueMessageReference held
+          && held.isAcked()
+          && !held.isDropped()
+          && held.getMessageId().getEntryLocator() instanceof Position at
+          && wanted.test(at)) {
+        removeMessage(createConnectionContext(), held);
+        purged.add(at);
+      }
+    }
+    return purged;
+  }
+
+  /** The end of a recovered branch calls this, and then adds {@code count} to the queue's size. */
+  @Override
+  public void clearPendingMessages(int count) {
+    int purged = prepared().takeNotReturned(stored.id(), count);
+    destinationStatistics.getMessages().subtract(purged);
+    if (purged == 0 || purged < count) {
+      super.clearPendingMessages(count - purged);
+    }
+  }
+
+  private PreparedBranches prepared() {
+    return stored.session().transactions().prepared();
   }
 
   /**

@@ -6,8 +6,11 @@ import io.levee.activemq.migration.CopySelector;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.JmsNameResolver;
 import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.transaction.DismissedMessages;
 import io.levee.store.MessageStore;
 import io.levee.store.NameResolver;
+import io.levee.store.Position;
+import io.levee.store.StoreTransaction;
 import jakarta.jms.JMSException;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.SubscriptionInfo;
@@ -34,6 +37,13 @@ public final class OfflineStore {
   /** Opens the jobs of {@code scheduler}. Keep the result: its first new job costs an fsync. */
   public OfflineJobs openJobs(String scheduler) {
     return new OfflineJobs(store, scheduler);
+  }
+
+  /**
+   * Makes the broker remove the message at {@code held} when the branch that holds it has ended.
+   */
+  public static void purgeHeld(MessageStore store, StoreTransaction transaction, Position held) {
+    DismissedMessages.note(store, transaction, held);
   }
 
   /** Returns what lets a repair read lost names from a broker's data. */

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Subscription;
@@ -51,13 +52,24 @@ final class QueueEditor {
   void apply(List<Edit> edits) throws Exception {
     Map<Item, Edit> items = new LinkedHashMap<>();
     Set<Position> seen = new HashSet<>();
+    Map<Position, Edit> held = new LinkedHashMap<>();
     for (Edit edit : edits) {
       Position at = ((Subject.Stored) edit.subject()).position();
       Optional<StoredMessage> free = readUnlessHeld(at);
       if (free.isPresent() && seen.add(at)) {
         load(edit, free.get(), items);
+      } else if (free.isEmpty() && edit.operation().action() == Operation.Action.DELETE_HELD) {
+        held.put(at, edit);
       } else {
         edit.leave(free.isEmpty() ? whyUnread(at) : Edit.GONE);
+      }
+    }
+    Set<Position> purged = held.isEmpty() ? Set.of() : purgeHeld(held::containsKey);
+    for (Map.Entry<Position, Edit> each : held.entrySet()) {
+      if (purged.contains(each.getKey())) {
+        each.getValue().count(1);
+      } else {
+        each.getValue().leave(whyUnread(each.getKey()));
       }
     }
     if (edits.get(0).operation().action() == Operation.Action.FIND_CONSUMERS) {
@@ -128,6 +140,10 @@ final class QueueEditor {
     for (int lane = 0; info.isPresent() && lane < info.get().options().lanes(); lane++) {
       purgeLane(new LaneScan(store::page, lane, 0), planned.lastSequence(), purge);
     }
+    if (!store.read(open -> open.dtx().needing(store.storeDestination())).isEmpty()) {
+      purge.count(
+          purgeHeld(at -> at.sequence() <= planned.lastSequence()).size()); // since the plan
+    }
     Subject.Unstored unstored = planned.unstored();
     if (unstored.count() > 0) {
       client.requireWaiting();
@@ -138,6 +154,11 @@ final class QueueEditor {
       purge.count(removed);
       purge.countUnstored(removed);
     }
+  }
+
+  private Set<Position> purgeHeld(Predicate<Position> wanted) throws IOException {
+    client.requireWaiting();
+    return queue instanceof EditableQueue editable ? editable.purgeHeld(wanted) : Set.of();
   }
 
   /** Uses a label of their own, because their consumers may still process them. */

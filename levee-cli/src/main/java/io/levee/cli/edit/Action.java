@@ -16,6 +16,11 @@ interface Action {
 
   Step plan(FoundMessage message) throws IOException;
 
+  /** As {@link #plan}, for a message that an in-doubt branch holds. */
+  default Step planHeld(FoundMessage message) {
+    return new Leave("held by the in-doubt XA branch " + message.heldBy().orElseThrow());
+  }
+
   /** What happens to one message. */
   sealed interface Step permits Change, Leave {}
 

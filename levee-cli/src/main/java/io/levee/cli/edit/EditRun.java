@@ -80,10 +80,7 @@ final class EditRun {
     } else if (!plan.selected().contains(message)) {
       return;
     }
-    Step step =
-        message.heldBy().isPresent()
-            ? new Leave("held by the in-doubt XA branch " + message.heldBy().get())
-            : action.plan(message);
+    Step step = message.heldBy().isPresent() ? action.planHeld(message) : action.plan(message);
     if (step instanceof Change change) {
       if (writer.isEmpty() || plan.changed().contains(message)) {
         apply(change, message);

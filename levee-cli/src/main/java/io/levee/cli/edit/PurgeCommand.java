@@ -1,7 +1,14 @@
 package io.levee.cli.edit;
 
+import io.levee.activemq.admin.OfflineStore;
+import io.levee.cli.admin.Inspection;
 import io.levee.cli.message.DelayFilter;
+import io.levee.cli.message.FoundMessage;
+import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Sources;
+import io.levee.leveldb.edit.Operation;
+import io.levee.leveldb.edit.Subject;
+import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.util.Optional;
@@ -33,8 +40,53 @@ public final class PurgeCommand extends WholeSourceCommand {
 
   @Mixin final DelayFilter delays = filter;
 
+  private boolean brokers;
+  private boolean hasWarned;
+
   @Override
   Sources.Matches sources(MessageStore store) throws IOException {
     return resolve(store, sourceName, subscription);
+  }
+
+  @Override
+  void inspect(Inspection inspection) throws IOException {
+    brokers = inspection.isBrokers();
+  }
+
+  @Override
+  Action action(MessageStore store, MessageSource source) {
+    return brokers ? new BrokerPurge(store) : Action.DELETE;
+  }
+
+  /** Like a purge through JMX, it also takes the messages of a queue that branches hold. */
+  private final class BrokerPurge implements Action {
+
+    private final MessageStore store;
+
+    BrokerPurge(MessageStore store) {
+      this.store = store;
+    }
+
+    @Override
+    public Step plan(FoundMessage message) throws IOException {
+      return DELETE.plan(message);
+    }
+
+    @Override
+    public Step planHeld(FoundMessage message) {
+      if (!(message.subject().orElse(null) instanceof Subject.Stored held)
+          || held.source().kind() != Destination.Kind.QUEUE) {
+        return Action.super.planHeld(message);
+      }
+      if (!hasWarned) {
+        hasWarned = true;
+        output.warn(
+            "In-doubt XA branches hold some of these messages. They stay listed until their branches end, and no rollback delivers them. An undo leaves them out.");
+      }
+      return new Change(
+          Operation.of(Operation.Action.DELETE_HELD, held),
+          0,
+          Optional.of(transaction -> OfflineStore.purgeHeld(store, transaction, held.position())));
+    }
   }
 }

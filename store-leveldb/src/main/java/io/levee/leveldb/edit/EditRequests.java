@@ -128,6 +128,7 @@ public final class EditRequests {
                 case Subject.Removal _ -> "remove";
                 default -> "delete from";
               };
+          case DELETE_HELD -> "purge held messages of";
           case MOVE -> "move from";
           case CORRECT -> "correct and move from";
           case RUN_NOW -> "run now in";

@@ -29,7 +29,9 @@ public record Operation(
      * Changes nothing. It finds whom a move or deletion would {@linkplain Edit#disconnect}, or the
      * consumer that prevents a removal.
      */
-    FIND_CONSUMERS;
+    FIND_CONSUMERS,
+    /** Deletes a broker's message even if a prepared branch holds it, when that branch ends. */
+    DELETE_HELD;
 
     boolean onlyReads() {
       return this == COUNT || this == FIND_CONSUMERS;
@@ -49,6 +51,7 @@ public record Operation(
                 .contains(subject.getClass());
         case FIND_CONSUMERS ->
             subject instanceof Subject.Stored || subject instanceof Subject.Removal;
+        case DELETE_HELD -> subject instanceof Subject.Stored;
         case COUNT -> subject instanceof Subject.Whole;
         case COMMIT, ROLLBACK, FORGET -> subject instanceof Subject.Branch;
       };

@@ -10,8 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Branches;
 import io.levee.BrokerSetups;
 import io.levee.Checkout;
+import io.levee.Jms;
 import io.levee.activemq.Logged;
 import io.levee.activemq.lifecycle.Tripwire.Point;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -54,6 +56,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.XATransactionId;
@@ -248,6 +251,30 @@ final class ClusterFailoverTest {
       assertThat(resource.recover(XAResource.TMSTARTRSCAN)).isEmpty();
     }
     assertThat(drain(url, "xa")).hasSize(point == Point.BEFORE_ROLLBACK ? 0 : 1);
+  }
+
+  @Test
+  void aPurgeOfWhatAnEarlierLeadersBranchHoldsOutlastsTheNextLeader() throws Exception {
+    Xid branch = xid("purged");
+    ActiveMQQueue queue = new ActiveMQQueue("purged");
+    Clients.send(url, "purged", "held");
+    try (XAConnection manager = connectXa()) {
+      manager.start();
+      XASession session = manager.createXASession();
+      Branches.prepareBranch(
+          session.getXAResource(), branch, () -> Jms.nextMessage(session.createConsumer(queue)));
+    }
+    cluster.awaitLeader();
+    transferTo(cluster.standbys().get(0));
+    ((Queue) cluster.awaitLeader().service().getDestination(queue)).purge();
+    transferTo(cluster.standbys().get(0));
+
+    try (XAConnection manager = connectXa()) {
+      manager.createXASession().getXAResource().rollback(branch);
+    }
+
+    Clients.send(url, "purged", "later");
+    assertThat(drain(url, "purged")).containsExactly("later");
   }
 
   @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Branches;
+import io.levee.Jms;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.XaBrokerCase;
 import io.levee.cli.Levee;
@@ -26,6 +28,7 @@ import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a branch's messages when consumers go, and when somebody tidies up. */
@@ -138,15 +141,73 @@ final class XaHousekeepingTest extends XaBrokerCase {
     return queue().getMessageStore().getMessageStoreStatistics().getMessageSize().getTotalSize();
   }
 
-  @Test
-  void aPurgeDoesNotReachWhatWasTakenBeforeTheStart() throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "JMX, true, false",
+    "JMX, true, true",
+    "online, true, false",
+    "online, false, false",
+    "online, false, true",
+    "stopped, false, false"
+  })
+  void everyPurgeReachesWhatABranchHolds(String how, boolean recovered, boolean restartsAfter)
+      throws Exception {
     put("taken", "free");
     prepareTake(1, "taken");
-    restart("0");
-    purge();
-    assertThat(drain()).isEmpty();
+    if (recovered) {
+      restart("0");
+    }
+    Path store = adapter.getDirectory().toPath();
+    switch (how) {
+      case "JMX" -> purge();
+      case "online" -> assertPurgesTwo(Levee.run("purge", store, QUEUE, "--online", "--yes"));
+      default -> {
+        connection.close();
+        broker.stop();
+        assertPurgesTwo(Levee.run("purge", store, QUEUE, "--yes"));
+        restart("0");
+      }
+    }
+    if (restartsAfter) {
+      restart("0");
+    }
+    put("later");
+
     resource.rollback(xid(1));
-    assertThat(drain()).containsExactly("taken");
+
+    assertThat(queue().getDestinationStatistics().getMessages().getCount()).isOne();
+    assertThat(drain()).containsExactly("later");
+    restart("0");
+    assertThat(storedBytes()).isZero();
+  }
+
+  private static void assertPurgesTwo(Levee.Result result) {
+    assertThat(result.assertDone().text()).contains("Deleted 2 messages");
+  }
+
+  @Test
+  void aPurgeSparesWhatTheSameBranchHoldsInAnotherQueue() throws Exception {
+    ActiveMQQueue other = new ActiveMQQueue("other");
+    put("purged");
+    try (Connection direct = Jms.started(uri())) {
+      Jms.send(direct.createSession(), other, "spared");
+    }
+    Branches.prepareBranch(
+        resource,
+        xid(1),
+        () -> {
+          Jms.nextMessage(session.createConsumer(session.createQueue(QUEUE)));
+          Jms.nextMessage(session.createConsumer(other));
+        });
+    restart("0");
+
+    purge();
+    resource.rollback(xid(1));
+
+    assertThat(drain()).isEmpty();
+    try (Connection direct = Jms.started(uri())) {
+      assertThat(Jms.nextText(direct.createSession().createConsumer(other))).isEqualTo("spared");
+    }
   }
 
   @Test

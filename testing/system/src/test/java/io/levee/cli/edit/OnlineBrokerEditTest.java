@@ -502,7 +502,8 @@ final class OnlineBrokerEditTest {
     }
     start();
 
-    assertThat(edit("purge,orders", Exit.BAD)).contains("Deleted 1 ", "in-doubt XA branch 7:01:01");
+    assertThat(edit("delete,orders,--selector,n >= 0", Exit.BAD))
+        .contains("Deleted 1 ", "in-doubt XA branch 7:01:01");
     edit("xa rollback,--all", Exit.USAGE);
     assertThat(edit("xa commit,7:01:01", Exit.DONE)).contains("1 branch committed");
     assertThat(edit("xa rollback,7:02:01", Exit.DONE)).contains("1 branch rolled back");
