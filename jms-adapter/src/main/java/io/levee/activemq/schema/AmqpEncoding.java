@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ public final class AmqpEncoding {
   static final String CONTENT_ENCODING = "JMS_AMQP_ContentEncoding";
   static final String ANNOTATION = "JMS_AMQP_MA_";
   public static final String DESTINATION_TYPE = ANNOTATION + "x-opt-jms-dest";
-  static final String REPLY_TO_TYPE = ANNOTATION + "x-opt-jms-reply-to";
+  public static final String REPLY_TO_TYPE = ANNOTATION + "x-opt-jms-reply-to";
   private static final String COPIED = "JMS_AMQP_PROPERTIES";
 
   /** The sections in their order. Their codes count from 0x70. */
@@ -83,7 +83,11 @@ public final class AmqpEncoding {
   private static final Type<ActiveMQDestination> ADDRESS =
       new Type<>(
           it -> MessageCorrection.destination(text(it)),
-          it -> AmqpValues.of(it.getQualifiedName().replaceFirst("^queue://", "")));
+          it ->
+              AmqpValues.of(
+                  it.isQueue() && !it.isTemporary()
+                      ? it.getPhysicalName()
+                      : it.getQualifiedName()));
   private static final Type<Boolean> FLAG =
       new Type<>(it -> Boolean.TRUE.equals(read(it)), AmqpValues::of);
   private static final Type<Byte> PRIORITY =
@@ -94,6 +98,13 @@ public final class AmqpEncoding {
 
   private final Message message;
   private final SortedMap<Integer, List<ByteBuffer>> sections = new TreeMap<>();
+
+  /** The lists and maps among them, cut up once. */
+  private final Map<Integer, List<ByteBuffer>> elements = new HashMap<>();
+
+  /** Which of these have changed, with their type. */
+  private final Map<Integer, Integer> replaced = new HashMap<>();
+
   private final boolean raw;
   private final boolean adoptsExpiry;
   private Map<String, Object> properties;
@@ -112,8 +123,12 @@ public final class AmqpEncoding {
               : SECTIONS.indexOf(String.valueOf(descriptor).replaceFirst("^amqp:", ""));
       Objects.checkIndex(index, SECTIONS.size());
       if (index < DATA || index == FOOTER) {
-        AmqpValues.elements(parts.get(1));
-        read(parts.get(1));
+        List<ByteBuffer> all = AmqpValues.elements(parts.get(1));
+        all.forEach(AmqpValues::read); // so that nothing fails later
+        if (index != HEADER && index != FIELDS && all.size() % 2 != 0) {
+          throw new IOException("A map has a key without a value");
+        }
+        elements.put(index, all);
       }
       sections.computeIfAbsent(index, _ -> new ArrayList<>()).add(parts.get(1));
     }
@@ -159,7 +174,7 @@ public final class AmqpEncoding {
   /** Whether an ordinary JMS message could hold everything but the body. */
   boolean hasOnlyJmsTypes() {
     for (int section : List.of(ANNOTATIONS, PROPERTIES, FOOTER)) {
-      List<ByteBuffer> entries = elements(section, 0);
+      List<ByteBuffer> entries = elements(section);
       for (int at = 1; at < entries.size(); at += 2) {
         if (!AmqpValues.hasJmsType(entries.get(at))) {
           return false;
@@ -191,6 +206,8 @@ public final class AmqpEncoding {
   void update(Map<String, Object> properties) {
     compare(properties);
     if (changed) {
+      replaced.forEach((section, code) ->
+          sections.put(section, List.of(AmqpValues.compound(code, elements.get(section)))));
       message.setCompressed(false);
       message.setContent(new ByteSequence(encode(sections)));
     }
@@ -270,7 +287,7 @@ public final class AmqpEncoding {
 
   /** The properties whose names have {@code prefix} are the entries of a map section. */
   private void entries(int section, String prefix) {
-    List<ByteBuffer> encoded = elements(section, 0);
+    List<ByteBuffer> encoded = elements(section);
     List<ByteBuffer> result = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (int at = 0; at < encoded.size(); at += 2) {
@@ -337,30 +354,31 @@ public final class AmqpEncoding {
   }
 
   private <T> T get(int section, int index, Type<T> type) {
-    return type.read.apply(elements(section, index + 1).get(index));
+    List<ByteBuffer> fields = elements(section); // a list may leave out the nulls at its end
+    return type.read.apply(index < fields.size() ? fields.get(index) : NULL);
   }
 
   private <T> boolean set(int section, int index, Type<T> type, T value) {
     if (Objects.equals(get(section, index, type), value)) {
       return false;
     }
-    List<ByteBuffer> fields = elements(section, index + 1);
+    List<ByteBuffer> fields = elements(section);
+    while (fields.size() <= index) {
+      fields.add(NULL);
+    }
     fields.set(
         index, Objects.equals(value, type.read.apply(NULL)) ? NULL : type.write.apply(value));
     replace(section, AmqpValues.LIST, fields);
     return true;
   }
 
-  /** A list may leave out the nulls at its end. */
-  private List<ByteBuffer> elements(int section, int atLeast) {
-    List<ByteBuffer> all =
-        AmqpValues.elements(sections.getOrDefault(section, List.of(NULL)).getFirst());
-    all.addAll(Collections.nCopies(Math.max(0, atLeast - all.size()), NULL));
-    return all;
+  private List<ByteBuffer> elements(int section) {
+    return elements.computeIfAbsent(section, _ -> new ArrayList<>());
   }
 
-  private void replace(int section, int code, List<ByteBuffer> elements) {
-    sections.put(section, List.of(AmqpValues.compound(code, elements)));
+  private void replace(int section, int code, List<ByteBuffer> all) {
+    elements.put(section, all);
+    replaced.put(section, code);
     changed = true;
   }
 

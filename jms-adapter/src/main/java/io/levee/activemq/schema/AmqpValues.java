@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +26,7 @@ final class AmqpValues {
   static final int LIST = 0xd0;
   static final int MAP = 0xd1;
 
+  private static final Pattern TYPED_ID = Pattern.compile("^AMQP_(UUID|ULONG|BINARY|STRING):");
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private AmqpValues() {}
@@ -172,9 +174,7 @@ final class AmqpValues {
       case 0x98 -> "AMQP_UUID:" + read(value);
       case 0x44, 0x53, 0x80 -> "AMQP_ULONG:" + Long.toUnsignedString((Long) read(value));
       case 0xa0, BINARY -> "AMQP_BINARY:" + HEX.formatHex(data(value));
-      default ->
-          String.valueOf(read(value))
-              .replaceFirst("^AMQP_(UUID|ULONG|BINARY|STRING):", "AMQP_STRING:$0");
+      default -> TYPED_ID.matcher(String.valueOf(read(value))).replaceFirst("AMQP_STRING:$0");
     };
   }
 

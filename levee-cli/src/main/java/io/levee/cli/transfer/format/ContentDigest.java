@@ -44,6 +44,7 @@ public final class ContentDigest {
           "originalDeliveryMode",
           "redeliveryDelay",
           AmqpEncoding.DESTINATION_TYPE,
+          AmqpEncoding.REPLY_TO_TYPE,
           MessageCopies.TRANSFER,
           MessageCopies.EARLIER_ORIGIN,
           JmsFields.ORIGINAL_TIMESTAMP);
@@ -64,19 +65,21 @@ public final class ContentDigest {
   }
 
   private static JmsMessage withoutDeliveryNotes(JmsMessage message) throws IOException {
-    JmsMessage copy =
-        new JmsMessage((ActiveMQMessage) message.headers().copy(), message.content()).aligned();
+    ActiveMQMessage headers = (ActiveMQMessage) message.headers().copy();
+    JmsMessage copy = new JmsMessage(headers, message.content()).withAmqpHeaders();
+    // The rest of an AMQP encoding repeats the headers and the properties.
+    Optional<Bytes> body =
+        AmqpEncoding.isIn(headers) ? AmqpEncoding.body(copy.join()) : Optional.empty();
+    if (body.isPresent()) {
+      headers.setCompressed(false);
+    }
+    copy = body.isPresent() ? new JmsMessage(headers, body.map(RawBody::of)) : copy.aligned();
     try {
-      RawProperties.edit(
-          copy.headers(), properties -> properties.keySet().removeAll(DELIVERY_NOTES));
+      RawProperties.edit(headers, properties -> properties.keySet().removeAll(DELIVERY_NOTES));
     } catch (IllegalArgumentException undecodable) {
       return message; // its properties are compared as bytes
     }
-    // The rest of an AMQP encoding repeats the headers and the properties.
-    Optional<Bytes> body =
-        AmqpEncoding.isIn(copy.headers()) ? AmqpEncoding.body(copy.join()) : Optional.empty();
-    body.ifPresent(_ -> copy.headers().setCompressed(false));
-    return new JmsMessage(copy.headers(), body.map(RawBody::of).or(copy::content));
+    return copy;
   }
 
   /** The order of properties, and of a map message's entries, has no meaning. */
