@@ -261,6 +261,44 @@ final class ShownContentTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"STOPPED", "ONLINE"})
+  void aCorrectionByTheCommandArrives(Tool tool) throws Exception {
+    park();
+
+    if (tool == Tool.STOPPED) {
+      broker.close();
+    }
+    for (Client client : Client.values()) {
+      for (var shown :
+          io.levee.cli.Levee.run("browse", directory, client.parked(), "--json")
+              .json()
+              .get("messages")) {
+        edit(
+            tool,
+            "move",
+            directory,
+            client.parked(),
+            "--to",
+            "queue://" + client.queue(),
+            "--limit=1",
+            "--set-property=account=right",
+            "--set-property=JMSPriority=1",
+            "--remove-property=stale",
+            "--body=pay 1,250 €");
+      }
+    }
+    if (tool == Tool.STOPPED) {
+      start();
+    }
+
+    assertArrivesAsShown(shown ->
+        assertThat(shown)
+            .containsAllEntriesOf(
+                Map.of("account", "right", "priority", "1", "body", "pay 1,250 €"))
+            .doesNotContainKey("stale"));
+  }
+
   enum Change {
     PROPERTIES,
     TEXT,
