@@ -11,6 +11,7 @@ import io.levee.engine.EngineException;
 import io.levee.leveldb.ArchiveSwitch;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.archive.files.ArchivedBrokers;
+import io.levee.leveldb.archive.files.Layout;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.StoreRecords;
 import io.levee.leveldb.engine.directory.BrokerLayout;
@@ -28,10 +29,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
@@ -64,7 +61,7 @@ record StartFacts(
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   /** A hanging archive must not stop the broker. */
-  private static final long ARCHIVE_SECONDS = 20;
+  private static final int ARCHIVE_SECONDS = 20;
 
   private static final Pattern KAHADB_FILE =
       Pattern.compile("(db|scheduleDB)\\.data|db-\\d+\\.log");
@@ -312,28 +309,24 @@ record StartFacts(
       return Optional.empty();
     }
     Path archive = settings.options().archive().get().directory();
-    FutureTask<Boolean> search =
-        new FutureTask<>(() -> ArchivedBrokers.includes(archive, settings.brokerName()));
-    Thread.ofPlatform().daemon().name("levee-archive-search").start(search);
     try {
-      return search.get(ARCHIVE_SECONDS, TimeUnit.SECONDS)
+      return Layout.withTimeout(
+              ARCHIVE_SECONDS, () -> ArchivedBrokers.includes(archive, settings.brokerName()))
           ? Optional.of(
               "the archive in %s shows that broker '%s' had one"
                   .formatted(archive, settings.brokerName()))
           : Optional.empty();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (IOException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
       LOG.warn(
           "There is no store in {}, and the archive in {} cannot tell whether there was one: {}."
               + " The broker starts. Set createIfMissing=false to refuse such a start.",
           settings.storeDirectory(),
           archive,
-          e instanceof TimeoutException
-              ? "its disk does not respond"
-              : String.valueOf(e.getCause()));
+          e.toString());
       return Optional.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("Interrupted while reading the archive in " + archive, e);
     }
   }
 }

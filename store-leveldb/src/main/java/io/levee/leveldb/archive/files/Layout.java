@@ -118,14 +118,19 @@ public final class Layout {
 
   /** Runs a short read for a caller that must not hang with the archive's disk. */
   public static <T> T withTimeout(Callable<T> read) throws IOException {
+    return withTimeout(ANSWER_SECONDS, read);
+  }
+
+  /** The same for a longer read. */
+  public static <T> T withTimeout(int seconds, Callable<T> read) throws IOException {
     FutureTask<T> task = new FutureTask<>(read);
     Thread.ofPlatform().daemon().name("levee-archive-search").start(task);
     try {
-      return task.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+      return task.get(seconds, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
     } catch (TimeoutException e) {
-      throw new IOException("its disk has not responded for " + ANSWER_SECONDS + " s", e);
+      throw new IOException("its disk has not responded for " + seconds + " s", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

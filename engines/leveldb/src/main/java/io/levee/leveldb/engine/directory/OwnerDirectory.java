@@ -46,7 +46,7 @@ final class OwnerDirectory {
               NAME.pattern(),
               ImportMarker.FILE,
               "FORMAT-.*|lost\\+found|\\..*",
-              "levee\\.(?:lock|ballast|native|epoch|backup|repair|damaged|lost)(?:\\..*)?"));
+              "levee\\.(?:lock|ballast|native|epoch|backup|repair|damaged|lost|archive-off)(?:\\..*)?"));
 
   /** A listing can be older than the moves, so one pass without a move proves nothing. */
   private static final int MAX_IDLE_PASSES = 3;
