@@ -270,10 +270,7 @@ final class ShownContentTest {
       broker.close();
     }
     for (Client client : Client.values()) {
-      for (var shown :
-          io.levee.cli.Levee.run("browse", directory, client.parked(), "--json")
-              .json()
-              .get("messages")) {
+      for (int i = 0; i < COUNT; i++) {
         edit(
             tool,
             "move",
