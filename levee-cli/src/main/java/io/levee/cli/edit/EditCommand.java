@@ -316,7 +316,7 @@ abstract class EditCommand extends Subcommand {
         reports.add(edit.write(sources.get(edit.name()), store, writer, bar));
       }
       for (SourceEdit edit : edits) {
-        edit.remove(writers.apply(EditMark.NO_LABEL));
+        edit.remove(writers.apply(EditMark.NO_LABEL), bar);
       }
     }
     return total(reports);

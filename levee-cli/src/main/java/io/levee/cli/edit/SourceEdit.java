@@ -66,6 +66,7 @@ final class SourceEdit {
       Optional<OnlineEditor> consumers,
       ProgressBar bar)
       throws IOException {
+    bar.progress("Reading " + name, 0, 0);
     this.limit = limit;
     search = context.selection().search();
     plan = new EditReport(name, true);
@@ -143,8 +144,9 @@ final class SourceEdit {
   }
 
   /** Call after all sources are written, because a subscription must be empty in each topic. */
-  void remove(EditWriter writer) throws IOException {
+  void remove(EditWriter writer, ProgressBar bar) throws IOException {
     if (removal.isPresent() && done.kept == null) {
+      bar.progress("Removing " + name, 0, 0);
       Edit edit = new Edit(Operation.of(Operation.Action.DELETE, removal.get()));
       writer.apply(edit);
       done.removed = edit.changed() > 0;
