@@ -3,6 +3,7 @@ package io.levee.activemq.admin;
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.migration.CopySelector;
+import io.levee.activemq.migration.RetirementUndo;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.JmsNameResolver;
 import io.levee.activemq.schema.MessageCopies;
@@ -12,6 +13,10 @@ import io.levee.store.NameResolver;
 import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
 import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.SubscriptionInfo;
 
@@ -44,6 +49,16 @@ public final class OfflineStore {
    */
   public static void purgeHeld(MessageStore store, StoreTransaction transaction, Position held) {
     DismissedMessages.note(store, transaction, held);
+  }
+
+  /** Each journal with its new name, and the markers that were removed. */
+  public record Unretired(Map<Path, Path> renamed, List<Path> markers) {}
+
+  /** Lets KahaDB start again on a {@code directory} that a migration has retired. */
+  public static Unretired unretire(Path directory, boolean keepCurrent) throws IOException {
+    RetirementUndo undo = RetirementUndo.plan(directory, keepCurrent);
+    undo.run();
+    return new Unretired(undo.renames(), undo.markers());
   }
 
   /** Returns what lets a repair read lost names from a broker's data. */

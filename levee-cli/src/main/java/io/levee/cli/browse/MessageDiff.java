@@ -1,6 +1,6 @@
 package io.levee.cli.browse;
 
-import io.levee.activemq.admin.Corrections;
+import io.levee.activemq.schema.Corrections;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.JmsMessage;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.levee.cli.edit;
 
-import io.levee.activemq.admin.Corrections;
 import io.levee.activemq.schema.AmqpEncoding;
+import io.levee.activemq.schema.Corrections;
 import io.levee.cli.browse.MessageDiff;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;

@@ -1,6 +1,6 @@
 package io.levee.cli.transfer;
 
-import io.levee.activemq.migration.RetirementUndo;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Subcommand;
 import io.levee.leveldb.engine.directory.PrivateFiles;
@@ -53,10 +53,9 @@ public final class UnretireCommand extends Subcommand {
     if (!Files.isDirectory(directory)) {
       throw new IOException(directory + " is not a directory. Name the directory in copyFrom.");
     }
-    RetirementUndo undo = RetirementUndo.plan(directory, keepCurrent);
-    undo.run();
+    OfflineStore.Unretired undo = OfflineStore.unretire(directory, keepCurrent);
     List<Rename> renamed = new ArrayList<>();
-    undo.renames().forEach((from, to) -> renamed.add(new Rename(from.toString(), to.toString())));
+    undo.renamed().forEach((from, to) -> renamed.add(new Rename(from.toString(), to.toString())));
     List<String> markers = undo.markers().stream().map(Path::toString).toList();
     output.print(
         new Report(directory.toString(), renamed, markers),

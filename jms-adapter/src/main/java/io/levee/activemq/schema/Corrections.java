@@ -1,6 +1,5 @@
-package io.levee.activemq.admin;
+package io.levee.activemq.schema;
 
-import io.levee.activemq.schema.MessageCorrection;
 import io.levee.leveldb.edit.Correction;
 import io.levee.leveldb.edit.Edit;
 import java.io.IOException;
@@ -56,7 +55,7 @@ public final class Corrections {
   }
 
   /** What an edit sends to its target in place of {@code original}. */
-  static Message apply(Edit edit, Message original) throws IOException {
+  public static Message apply(Edit edit, Message original) throws IOException {
     Optional<Correction> correction = edit.operation().correction();
     return correction.isPresent() ? of(correction.get()).applyTo(original) : original;
   }
