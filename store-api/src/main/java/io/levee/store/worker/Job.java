@@ -28,6 +28,9 @@ final class Job<D> {
   /** The delivery that this worker has, or a later one of the message that it processes next. */
   volatile D newest;
 
+  /** Reports the latest run to the store. Null before it, or if the store takes no reports. */
+  volatile TrackedDelivery tracked;
+
   Job(D delivery) {
     newest = delivery;
   }

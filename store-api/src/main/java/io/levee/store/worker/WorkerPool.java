@@ -193,7 +193,8 @@ public abstract class WorkerPool<D> {
       }
       // The store may be closed before the workers have released their jobs.
       for (Job<D> job : jobs.values()) {
-        if (job.newest instanceof TrackedDelivery tracked && !job.isExitingTheJvm()) {
+        TrackedDelivery tracked = job.tracked;
+        if (tracked != null && !job.isExitingTheJvm()) {
           tracked.forgetStart();
         }
       }
@@ -371,8 +372,8 @@ public abstract class WorkerPool<D> {
   private Runnable commitOrDecide(D delivery, Job<D> job) {
     try {
       Runnable run = () -> transact(transaction -> runHandler(delivery, transaction, job));
-      TrackedDelivery tracked = tracker(delivery);
-      return retrying(() -> runTracked(tracked, run)) ? () -> {} : () -> release(delivery);
+      job.tracked = tracker(delivery);
+      return retrying(() -> runTracked(job.tracked, run)) ? () -> {} : () -> release(delivery);
     } catch (NotAcknowledged e) {
       if (e.settlement != null) {
         return () -> settle(delivery, e.settlement);

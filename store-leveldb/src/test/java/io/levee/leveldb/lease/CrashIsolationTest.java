@@ -69,6 +69,21 @@ class CrashIsolationTest {
   }
 
   @Test
+  void closingAGroupsConsumerWithATimeoutIsNoCrashEither() {
+    append("long");
+
+    for (int shutdown = 0; shutdown < 3; shutdown++) {
+      started.set(0);
+      TopicConsumer consumer = TopicConsumer.start(store, group("g"), 1, blockingDelivery());
+      eventually().until(() -> started.get() == 1);
+      assertThat(consumer.close(Duration.ZERO)).isFalse();
+      restart();
+    }
+
+    assertThat(drain("g")).containsExactly("long");
+  }
+
+  @Test
   void aSuspectThatTheDiskReserveBlocksLetsOthersFreeSpace() {
     sendSuspect();
     send(OTHERS, "frees space");
