@@ -6,6 +6,7 @@ import io.levee.activemq.admin.QueueBatch.Outcome;
 import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.schema.Corrections;
+import io.levee.activemq.transaction.DismissedMessages;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.Operation;
@@ -13,6 +14,7 @@ import io.levee.leveldb.edit.Subject;
 import io.levee.leveldb.key.EditMark;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
@@ -66,8 +68,9 @@ final class QueueEditor {
       }
     }
     Set<Position> purged = held.isEmpty() ? Set.of() : purgeHeld(held::containsKey);
+    DismissedMessages earlier = store.session().transactions().prepared().dismissed();
     for (Map.Entry<Position, Edit> each : held.entrySet()) {
-      if (purged.contains(each.getKey())) {
+      if (purged.contains(each.getKey()) || earlier.contains(each.getKey())) {
         each.getValue().count(1);
       } else {
         each.getValue().leave(whyUnread(each.getKey()));
@@ -159,7 +162,10 @@ final class QueueEditor {
 
   private Set<Position> purgeHeld(Predicate<Position> wanted) throws IOException {
     client.requireWaiting();
-    return queue instanceof EditableQueue editable ? editable.purgeHeld(wanted) : Set.of();
+    Set<Position> purged =
+        queue instanceof EditableQueue editable ? editable.purgeHeld(wanted) : Set.of();
+    store.gate().run(MessageStore::flush); // the broker's own removals are not synced
+    return purged;
   }
 
   /** Uses a label of their own, because their consumers may still process them. */

@@ -87,7 +87,7 @@ public final class DismissedMessages {
     return positions.isEmpty();
   }
 
-  boolean contains(Position position) {
+  public boolean contains(Position position) {
     return positions.contains(position);
   }
 

@@ -181,6 +181,25 @@ final class XaHousekeepingTest extends XaBrokerCase {
     assertThat(storedBytes()).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSecondPurgeDoesNotFailOnWhatTheFirstHasTaken(boolean restarts) throws Exception {
+    put("taken", "free");
+    prepareTake(1, "taken");
+    Path store = adapter.getDirectory().toPath();
+    assertPurgesTwo(Levee.run("purge", store, QUEUE, "--online", "--yes"));
+    if (restarts) {
+      restart("0");
+    }
+    put("later");
+
+    assertPurgesTwo(Levee.run("purge", store, QUEUE, "--online", "--yes"));
+
+    resource.rollback(xid(1));
+    assertThat(queue().getDestinationStatistics().getMessages().getCount()).isZero();
+    assertThat(drain()).isEmpty();
+  }
+
   private static void assertPurgesTwo(Levee.Result result) {
     assertThat(result.assertDone().text()).contains("Deleted 2 messages");
   }
