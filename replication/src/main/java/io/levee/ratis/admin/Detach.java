@@ -15,6 +15,7 @@ import io.levee.ratis.directory.NodeState;
 import io.levee.ratis.directory.RaftFiles;
 import io.levee.ratis.directory.RaftLogScan;
 import io.levee.ratis.directory.ReplicaDirectory;
+import io.levee.ratis.directory.Vote;
 import io.levee.ratis.log.Command;
 import io.levee.ratis.log.EntryId;
 import io.levee.ratis.log.ReplicaStore;
@@ -163,6 +164,12 @@ public final class Detach {
     String loss = "";
     try {
       state = files.readState();
+      // Only a node of replication format 1 has no such file.
+      if (state.isEmpty() && files.readVote().filter(Vote::checksummed).isPresent()) {
+        loss =
+            RaftFiles.STATE
+                + " is missing, so the Raft log may have lost its last commits unnoticed";
+      }
     } catch (IOException | IllegalArgumentException e) {
       loss =
           "%s is unreadable (%s), so the Raft log may have lost its last commits unnoticed"

@@ -147,8 +147,12 @@ final class DetachTest {
       }
       // As a node of replication format 1 leaves it.
       Files.createFile(received.resolveSibling("configuration"));
-      Files.delete(
-          directory.raftFiles(clusterId).segments().get(0).file().resolveSibling(RaftFiles.STATE));
+      RaftFiles files = directory.raftFiles(clusterId);
+      Path state = files.segments().getFirst().file().resolveSibling(RaftFiles.STATE);
+      Files.delete(state);
+      Files.writeString(
+          state.resolveSibling(RaftFiles.VOTE),
+          "term=%d\nvotedFor=a\n".formatted(files.readVote().orElseThrow().term()));
       directory.commitInstall(false);
     }
     FileTrees.delete(node.resolve("store"));
@@ -212,6 +216,13 @@ final class DetachTest {
         raftFiles().segments().getFirst().file().resolveSibling(RaftFiles.STATE), new byte[9]);
 
     assertNeedsAcceptance("levee.state is unreadable");
+  }
+
+  @Test
+  void aLostStateIsNoBetterThanAnUnreadableOne() throws IOException {
+    Files.delete(raftFiles().segments().getFirst().file().resolveSibling(RaftFiles.STATE));
+
+    assertNeedsAcceptance("levee.state is missing");
   }
 
   private void assertNeedsAcceptance(String reason) throws IOException {
