@@ -1,9 +1,11 @@
 package io.levee.narayana;
 
 import io.levee.store.worker.ConsumerLog;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -59,12 +61,19 @@ final class LogCounter {
   }
 
   private void write(long newCount) throws IOException {
-    // Unlike a channel, this survives an interrupt.
+    // Unlike a FileChannel, both of these survive an interrupt.
     try (RandomAccessFile file = new RandomAccessFile(log.resolve(FILE).toFile(), "rw")) {
       offset = offset < 0 ? file.length() / RECORD_BYTES * RECORD_BYTES : offset;
       file.seek(offset);
       file.write(ByteBuffer.allocate(RECORD_BYTES).putLong(run).putLong(newCount).array());
       file.getFD().sync();
+    }
+    // A power cut could otherwise lose a new file's name, and the current log would be refused.
+    // Windows cannot open a directory, and journals names itself.
+    if (value.isEmpty() && File.separatorChar == '/') {
+      try (AsynchronousFileChannel directory = AsynchronousFileChannel.open(log)) {
+        directory.force(true);
+      }
     }
   }
 
