@@ -93,11 +93,12 @@ record FormerDirectory(Path path, List<Path> outside) {
     return newest;
   }
 
-  /** Includes the journals that a retirement has set aside, but not its markers. */
+  /** Oldest first. Includes the journals that a retirement has set aside, but not its markers. */
   static List<Path> journals(Path directory) throws IOException {
     return listed(directory).stream()
         .filter(file -> number(file) >= 0 && !file.endsWith(JournalBlocker.LINK))
         .filter(file -> !Files.isDirectory(file))
+        .sorted(Comparator.comparingLong(FormerDirectory::number))
         .toList();
   }
 

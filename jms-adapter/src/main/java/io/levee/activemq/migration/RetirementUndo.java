@@ -47,11 +47,13 @@ public record RetirementUndo(Map<Path, Path> renames, List<Path> markers) {
     List<Path> retired =
         journals.stream().filter(file -> file.toString().endsWith(SET_ASIDE)).toList();
     List<Path> current = journals.stream().filter(file -> !retired.contains(file)).toList();
-    // An interrupted retirement or undo also leaves both kinds, but of the store that was copied.
+    // An interrupted retirement or undo also leaves both kinds. A retirement renames the newest
+    // journal last and an undo first, so that one is then current, and matches the copy's mark.
     boolean twoStores =
         !retired.isEmpty()
             && !current.isEmpty()
             && (retired.stream().map(RetirementUndo::original).anyMatch(current::contains)
+                || retired.contains(journals.getLast())
                 || root.target().isEmpty());
     if (twoStores && !keepCurrent) {
       throw new IOException(
@@ -60,7 +62,7 @@ public record RetirementUndo(Map<Path, Path> renames, List<Path> markers) {
                   + " retired store instead, first move the other journals and db.data elsewhere.")
               .formatted(store, names(retired), names(current)));
     }
-    for (Path journal : retired) {
+    for (Path journal : retired.reversed()) {
       renames.put(journal, twoStores ? unusedName(journal) : original(journal));
     }
     for (String name :

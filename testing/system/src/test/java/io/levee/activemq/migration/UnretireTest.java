@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -85,13 +86,31 @@ final class UnretireTest extends MigrationCase {
     assertThat(kahaDb().resolve("db-1.log")).doesNotExist();
   }
 
+  /** As when a rollback's export, which begins with db-1.log, is copied over a long-used store. */
+  @Test
+  void journalsOfAnotherStoreAreRefusedEvenIfTheirNumbersAreLower() throws Exception {
+    sendThrough(stockKahaDb(), large(5));
+    retire();
+    Files.delete(kahaDb().resolve("db-1.log.retired")); // KahaDB deletes a consumed journal
+    Path other = directory.resolve("elsewhere/other/kahadb");
+    sendThrough(kahaDb(other.toString()), "current");
+    copy(other, kahaDb());
+
+    assertThat(exitWith(3, "unretire", kahaDb()).err().toString()).contains("two stores");
+
+    succeed("unretire", kahaDb(), "--keep-current");
+    assertThat(drain(startOld(stockKahaDb()), QUEUE)).containsExactly("current");
+  }
+
   @Test
   void interruptedRunIsCompletedAndAThirdChangesNothing() throws Exception {
     String[] texts = large(5);
     sendThrough(stockKahaDb(), texts);
     retire();
-    assertThat(kahaDb().resolve("db-2.log.retired")).exists();
-    Files.move(kahaDb().resolve("db-1.log.retired"), kahaDb().resolve("db-1.log"));
+    Map<Path, Path> renames = RetirementUndo.plan(kahaDb(), false).renames();
+    assertThat(renames).hasSizeGreaterThan(1);
+    Map.Entry<Path, Path> first = renames.entrySet().iterator().next();
+    Files.move(first.getKey(), first.getValue());
 
     undoRetirement("data/kahadb");
 
