@@ -3,6 +3,7 @@ package io.levee.leveldb.archive.write;
 import io.levee.engine.Engine;
 import io.levee.leveldb.engine.ReplicaKey;
 import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.key.TimelineRecord;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -18,9 +19,6 @@ import java.util.Optional;
  * an inode, which a standby on another host also sees and a rename keeps. A cluster has its id.
  */
 final class WriterIdentity {
-
-  /** Written once, when the store is created. */
-  private static final String MARK = "FORMAT-2";
 
   private WriterIdentity() {}
 
@@ -45,7 +43,7 @@ final class WriterIdentity {
     try {
       Object identity =
           store.getFileSystem().supportedFileAttributeViews().contains("unix")
-              ? Files.getAttribute(store.resolve(MARK), "unix:ino")
+              ? Files.getAttribute(store.resolve(StoreDirectory.FORMAT), "unix:ino")
               : store.toRealPath().toString();
       return identity.hashCode() | Integer.MIN_VALUE;
     } catch (IOException e) {

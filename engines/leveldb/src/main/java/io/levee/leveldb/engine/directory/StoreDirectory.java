@@ -46,8 +46,11 @@ public final class StoreDirectory {
   /** The subdirectory in which a repair builds the store. */
   public static final String INCOMPLETE_REPAIR = "REPAIR-INCOMPLETE";
 
-  /** Format 1 does not know this name, so it refuses the directory before it changes anything. */
-  private static final String FORMAT = "FORMAT-2";
+  /**
+   * Format 1 does not know this name, so it refuses the directory before it changes anything. The
+   * file is written once, because an archive tells the store from its copies by that inode.
+   */
+  public static final String FORMAT = "FORMAT-2";
 
   /** Releases without RocksDB refuse a directory with this name in the same way. */
   private static final String ROCKSDB = FORMAT + "-ROCKSDB";
