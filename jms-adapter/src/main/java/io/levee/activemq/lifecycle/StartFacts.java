@@ -149,6 +149,9 @@ record StartFacts(
       copy.whyNotRetirable().ifPresent(faults::add);
     }
 
+    // Only another broker's store needs a look at the recorded one, whose disk may hang.
+    String lastBroker = OtherBroker.lastIn(settings.home());
+    boolean foreign = present && !lastBroker.isEmpty() && !lastBroker.equals(settings.brokerName());
     Optional<String> none = Optional.empty();
     Optional<String> earlier = absent ? records.earlierStore() : none;
     if (absent && earlier.isEmpty() && !requested && !source.usable()) {
@@ -161,13 +164,13 @@ record StartFacts(
         faults,
         denied.or(() -> notWritable(settings.home())),
         requested,
-        OtherBroker.lastIn(settings.home()),
+        lastBroker,
         rolledBackTo,
         new Records(
             absent ? records.lostMount() : none,
             earlier,
             present ? records.outdated() : none,
-            present ? records.otherStore() : none,
+            foreign ? records.otherStore() : none,
             records.howToForget()),
         source);
   }

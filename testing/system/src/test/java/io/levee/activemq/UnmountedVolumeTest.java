@@ -198,6 +198,16 @@ final class UnmountedVolumeTest {
   }
 
   @Test
+  void unrecordedStoreBeneathTheMountIsRefused() throws IOException {
+    assertThat(start("embedded")).contains("result: started"); // once, without the disk
+    mountVolume();
+    assertThat(start("installed")).contains("result: started");
+    unmount();
+
+    assertThat(start("installed")).contains("is outdated", "which is not mounted");
+  }
+
+  @Test
   void storeBeneathTheMountIsRefusedButARestoreThereStarts() throws IOException {
     assertThat(start("installed")).contains("result: started");
     Launcher.of("cp", "-a", volume + "/.", root.resolve("disk").toString()).run();

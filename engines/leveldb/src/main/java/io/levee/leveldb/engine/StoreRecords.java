@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.util.stream.Collectors.joining;
 
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Mount;
 import io.levee.leveldb.engine.log.LogVersion;
@@ -192,7 +193,7 @@ public final class StoreRecords {
       List<Entry> history = read(place);
       for (int at = 0; at < history.size(); at++) {
         Entry entry = history.get(at);
-        if (!entry.inherited() && isNewer(entry, history.subList(at + 1, history.size()))) {
+        if (!entry.inherited() && isNewer(history, at)) {
           return Optional.of(
               ("The store in %s is outdated, and would deliver consumed messages again: %s. %s To"
                       + " go back to the outdated store and leave the newer messages behind, %s.")
@@ -207,20 +208,31 @@ public final class StoreRecords {
     return Optional.empty();
   }
 
-  private boolean isNewer(Entry entry, List<Entry> before) throws IOException {
-    boolean unmounted = entry.isUnmounted();
-    if (entry.version().isEmpty()) { // it cannot tell a current copy from what the mount hid
-      return unmounted && entry.store().equals(store);
-    }
-    if (!unmounted && !isElsewhere(entry)) {
-      return false;
-    }
-    // In this order, because both paths can lead to one running store.
-    Optional<LogVersion> theirs = unmounted ? entry.version() : LogVersion.of(entry.store());
+  /** Reads the entry's disk, which may hang, only if it can hold a newer state of this store. */
+  private boolean isNewer(List<Entry> history, int at) throws IOException {
+    Entry entry = history.get(at);
     Optional<LogVersion> ours = LogVersion.of(store);
-    return entry.hasLogOf(theirs)
-        && (ours.filter(own -> own.precedes(theirs.get())).isPresent()
-            || before.stream().anyMatch(former -> former.hasLogOf(ours) && entry.succeeds(former)));
+    boolean samePath = entry.store().equals(store);
+    boolean replaced =
+        history.stream().skip(at + 1).anyMatch(old -> old.hasLogOf(ours) && entry.succeeds(old));
+    if (entry.version().isPresent() && !replaced && !entry.hasLogOf(ours)) {
+      // A store that the mount used to hide has a broker's lock file. A restore has none.
+      return at == 0
+          && samePath
+          && Files.exists(store.resolveSibling(BrokerLayout.LOCK_FILE))
+          && entry.isUnmounted();
+    }
+    if (entry.isUnmounted()) { // without a version, a current copy looks like what the mount hid
+      return entry.version().map(last -> replaced || precedes(last)).orElse(samePath);
+    }
+    Optional<LogVersion> theirs =
+        isElsewhere(entry) ? LogVersion.of(entry.store()) : Optional.empty();
+    return replaced ? entry.hasLogOf(theirs) : theirs.filter(this::precedes).isPresent();
+  }
+
+  /** Reads this store after {@code other}, because both paths can lead to one running store. */
+  private boolean precedes(LogVersion other) {
+    return LogVersion.of(store).filter(ours -> ours.precedes(other)).isPresent();
   }
 
   private boolean isElsewhere(Entry entry) throws IOException {

@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
 import io.levee.BrokerSetups;
 import io.levee.Checkout;
@@ -25,6 +26,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -445,6 +449,34 @@ final class WhichStoreTest extends MigrationCase {
     moveTo(at("levee"));
     adapter.setRetireCopyFrom(true);
     refuses("is outdated", "has an archive", "retireCopyFrom is set without copyFrom");
+  }
+
+  @Test
+  void recordOfAnEarlierReleaseTellsOfTheNewerCopy() throws Exception {
+    copiedStore();
+    Path record = at("data/fault/levee-store");
+    Files.write(record, Files.readAllLines(record).subList(0, 2));
+
+    moveTo(at("levee"));
+    refuses(store() + " is outdated", at("bigger/store"));
+
+    moveTo(at("bigger"));
+    holds();
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  @Timeout(value = 60, threadMode = SEPARATE_THREAD)
+  void restoredStoreStartsWhileTheOriginalsDiskHangs() throws Exception {
+    holds("one");
+    succeed("backup", at("levee"), at("backup"));
+    succeed("restore", at("backup"), at("restored"));
+    Path tail = at("levee/store/levee.tail");
+    Files.delete(tail);
+    Launcher.of("mkfifo", tail.toString()).run(); // a read of it never returns
+
+    moveTo(at("restored"));
+    serves(List.of("one"));
   }
 
   @Test
