@@ -291,7 +291,7 @@ public final class AmqpEncoding {
     List<ByteBuffer> result = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (int at = 0; at < encoded.size(); at += 2) {
-      String name = prefix + read(encoded.get(at));
+      String name = prefix + AmqpValues.name(read(encoded.get(at)));
       Object value = read(encoded.get(at + 1));
       names.add(name);
       if (raw && !name.startsWith(MessageCorrection.SCHEDULING)) {
@@ -353,9 +353,15 @@ public final class AmqpEncoding {
     return set(section, index, type, shown);
   }
 
+  /** A value that no JMS header can hold counts as absent, and so keeps its bytes. */
   private <T> T get(int section, int index, Type<T> type) {
     List<ByteBuffer> fields = elements(section); // a list may leave out the nulls at its end
-    return type.read.apply(index < fields.size() ? fields.get(index) : NULL);
+    try {
+      T value = type.read.apply(index < fields.size() ? fields.get(index) : NULL);
+      return String.valueOf(value).length() > AmqpValues.MAX_CHARS ? type.read.apply(NULL) : value;
+    } catch (IllegalArgumentException noAddressOrUser) {
+      return type.read.apply(NULL);
+    }
   }
 
   private <T> boolean set(int section, int index, Type<T> type, T value) {

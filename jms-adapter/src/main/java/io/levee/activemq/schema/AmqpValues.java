@@ -26,6 +26,9 @@ final class AmqpValues {
   static final int LIST = 0xd0;
   static final int MAP = 0xd1;
 
+  /** OpenWire writes a header or a name in under 32 KiB, with up to three bytes a character. */
+  static final int MAX_CHARS = 10_000;
+
   private static final Pattern TYPED_ID = Pattern.compile("^AMQP_(UUID|ULONG|BINARY|STRING):");
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -119,7 +122,7 @@ final class AmqpValues {
         List<Object> flat = elements(value).stream().map(it -> read(it, depth + 1)).toList();
         Map<String, Object> map = new LinkedHashMap<>();
         for (int at = 0; at < flat.size(); at += 2) {
-          map.put(String.valueOf(flat.get(at)), flat.get(at + 1));
+          map.put(name(flat.get(at)), flat.get(at + 1));
         }
         yield map;
       }
@@ -128,11 +131,19 @@ final class AmqpValues {
         for (int at = 0; at < in.limit(); at++) {
           byte next = in.get(at);
           text.append(
-              next > 31 && next < 127 && next != '\\' ? (char) next : "\\x%02x".formatted(next));
+              next > 31 && next < 127 && next != '\\'
+                  ? (char) next
+                  : "\\x" + HexFormat.of().toHexDigits(next));
         }
         yield text.toString();
       }
     };
+  }
+
+  /** The key of a map as the name of a property. */
+  static String name(Object key) {
+    String text = String.valueOf(key);
+    return text.substring(0, Math.min(text.length(), MAX_CHARS));
   }
 
   /** Whether the value has the same type again after {@link #read} and {@link #of}. */

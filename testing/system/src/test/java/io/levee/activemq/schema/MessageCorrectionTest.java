@@ -3,6 +3,7 @@ package io.levee.activemq.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Named.named;
 
 import io.levee.store.Bytes;
 import java.io.IOException;
@@ -16,12 +17,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.activemq.command.ActiveMQBytesMessage;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTextMessage;
 import org.apache.activemq.command.MessageId;
+import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.transport.amqp.message.AMQPNativeInboundTransformer;
 import org.apache.activemq.transport.amqp.message.AMQPRawInboundTransformer;
 import org.apache.activemq.transport.amqp.message.AutoOutboundTransformer;
@@ -42,6 +45,7 @@ import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
 import org.apache.qpid.proton.amqp.messaging.Footer;
 import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
 import org.apache.qpid.proton.message.Message;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -138,7 +142,7 @@ final class MessageCorrectionTest {
   }
 
   private static byte[] encode(Message message) {
-    byte[] bytes = new byte[1 << 17];
+    byte[] bytes = new byte[1 << 18];
     return Arrays.copyOf(bytes, message.encode(bytes, 0, bytes.length));
   }
 
@@ -322,6 +326,63 @@ final class MessageCorrectionTest {
 
       assertThat(stored.getContent().length).as("round %d", round).isPositive();
     }
+  }
+
+  static Stream<Named<Consumer<Message>>> beyondActiveMq() {
+    String huge = "é".repeat(70_000);
+    return Stream.of(
+        named("reply-to", it -> it.setReplyTo("queue://")),
+        named("reply-to's options", it -> it.setReplyTo("answers?a=%")),
+        named("to", it -> it.setAddress("topic://")),
+        named("subject", it -> it.setSubject(huge)),
+        named("ID", it -> it.setMessageId(huge)),
+        named("name", it -> it.getApplicationProperties().getValue().put(huge, 1)),
+        named("inner name", it -> annotate(it, Map.of(huge, 1))));
+  }
+
+  private static void annotate(Message message, Object value) {
+    message.setMessageAnnotations(new MessageAnnotations(Map.of(Symbol.valueOf("x-a"), value)));
+  }
+
+  private static Object nested(int depth) {
+    return depth == 0 ? 1 : List.of(nested(depth - 1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("beyondActiveMq")
+  void aValueThatActiveMqCannotHoldStaysInTheEncoding(Consumer<Message> change) throws Exception {
+    Message sent = minimal();
+    change.accept(sent);
+    OpenWireFormat wire = new OpenWireFormat();
+
+    var corrected = ACCOUNT.applyTo(store(sent, Stored.RAW));
+    var stored = (ActiveMQMessage) wire.unmarshal(wire.marshal(corrected));
+    MessageCorrection.align(stored);
+
+    assertThat(stored.getProperty("account")).isEqualTo("right");
+    Message got = deliver(stored);
+    sent.getApplicationProperties().getValue().put("account", "right");
+    assertThat(got.getApplicationProperties().getValue())
+        .isEqualTo(sent.getApplicationProperties().getValue());
+    assertThat(got.getReplyTo()).isEqualTo(sent.getReplyTo());
+    assertThat(got.getSubject()).isEqualTo(sent.getSubject());
+    assertThat(String.valueOf(got.getMessageAnnotations()))
+        .isEqualTo(String.valueOf(sent.getMessageAnnotations()));
+    assertThat(got.getBody()).hasToString(sent.getBody().toString());
+  }
+
+  @Test
+  void aDeeplyNestedValueKeepsItsBytes() throws Exception {
+    Message sent = minimal();
+    annotate(sent, nested(300));
+    ActiveMQMessage stored = store(sent, Stored.RAW);
+    ByteSequence before = stored.getContent();
+
+    MessageCorrection.align(stored);
+    MessageCorrection.align(stored);
+
+    assertThat(stored.getContent()).isSameAs(before);
+    assertThat(stored.getProperty("account")).isEqualTo("wrong");
   }
 
   @Test
