@@ -135,6 +135,9 @@ final class EditTransaction implements AutoCloseable {
     } else {
       copies.move(copy, source, name);
     }
+    if (copy.isExpired()) { // a raw AMQP message has only now got its expiration
+      return Optional.of(QueueEditor.EXPIRED);
+    }
     copy.setTransactionId(id);
     copy.setBrokerInTime(System.currentTimeMillis());
     if (target.region() instanceof Topic topic) {

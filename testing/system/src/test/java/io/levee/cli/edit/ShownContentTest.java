@@ -261,6 +261,22 @@ final class ShownContentTest {
     }
   }
 
+  /** The broker learns of its expiry only from the move. */
+  @Test
+  void anExpiredRawMessageStaysInItsQueue() throws Exception {
+    try (Connection connection = connect(Producer.RAW)) {
+      Session session = connection.createSession();
+      Message message = session.createTextMessage("late");
+      session.createProducer(session.createQueue("late")).send(message, 2, 4, 1);
+      until(() -> System.currentTimeMillis() > message.getJMSExpiration());
+    }
+
+    assertThat(queue("late").moveMatchingMessagesTo(admin(), "", name("next"))).isZero();
+
+    assertThat(broker.size(name("late"))).isOne();
+    assertThat(broker.size(name(DLQ))).isZero();
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"STOPPED", "ONLINE"})
   void aCorrectionByTheCommandArrives(Tool tool) throws Exception {
