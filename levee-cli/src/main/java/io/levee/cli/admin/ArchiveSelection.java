@@ -1,6 +1,7 @@
 package io.levee.cli.admin;
 
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.option.DestinationPattern;
 import io.levee.cli.option.TimeRange;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.archive.RestorePoint;
@@ -24,12 +25,6 @@ import picocli.CommandLine.TypeConversionException;
 /** A picocli mixin with the options that only a selection from an archive has. */
 public final class ArchiveSelection {
 
-  private static final String LOG = "log://";
-  private static final String BROKER_LOG = LOG + "topic://";
-
-  /** Holds a second copy of a large transaction's messages until they are published. */
-  private static final String STAGING = LOG + "levee-staging://";
-
   @Option(names = "--timeline", paramLabel = "ID", description = ArchiveEnd.TIMELINE_HELP)
   private Optional<String> timeline = Optional.empty();
 
@@ -45,7 +40,7 @@ public final class ArchiveSelection {
       paramLabel = "ID",
       converter = LabelConverter.class,
       description =
-          "In an archive: select what one 'levee purge' or 'levee delete' removed. It prints this ID.")
+          "In an archive: select what one edit removed or corrected. The edit prints this ID.")
   private long edit = EditMark.NO_LABEL;
 
   /** Whether the jobs that an edit removed are wanted under the name of their destination. */
@@ -56,8 +51,7 @@ public final class ArchiveSelection {
     public Long convert(String text) {
       if (!text.matches("[1-9a-f][0-9a-f]{0,14}")) {
         throw new TypeConversionException(
-            PlainText.of(
-                "'" + text + "' is not an ID that 'levee purge' or 'levee delete' has printed"));
+            PlainText.of("'" + text + "' is not an ID that an edit has printed"));
       }
       return Long.parseLong(text, 16);
     }
@@ -99,11 +93,12 @@ public final class ArchiveSelection {
   /**
    * Reads the selection from the archive in {@code place}, and tells the user what it covers.
    *
-   * @param names addresses or bare names; empty for all destinations and log topics
+   * @param texts addresses, bare names or wildcards; empty for all destinations and log topics
    */
   public Inspection open(
-      StorePlace place, List<String> names, TimeRange times, Supplier<ProgressBar> bars)
+      StorePlace place, List<String> texts, TimeRange times, Supplier<ProgressBar> bars)
       throws IOException {
+    List<DestinationPattern> names = texts.stream().map(DestinationPattern::of).toList();
     RestorePoint end = times.until().orElse(RestorePoint.NEWEST);
     MessageQuery query =
         new MessageQuery(
@@ -112,16 +107,16 @@ public final class ArchiveSelection {
             removed,
             address ->
                 names.isEmpty()
-                    ? !address.startsWith(STAGING)
+                    ? !address.startsWith(DestinationPattern.STAGING)
                     : names.stream().anyMatch(name -> matches(name, address)),
             edit);
     SelectedMessages selected = read(place.path(), query, bars);
-    for (String name : names) {
+    for (DestinationPattern name : names) {
       if (selected.addresses().stream().noneMatch(address -> matches(name, address))) {
         selected.close();
         throw new IOException(
             "The archive has no destination or log topic %s in %s. Check the name, the range and the timeline."
-                .formatted(name, commits(selected)));
+                .formatted(name.name(), commits(selected)));
       }
     }
     place
@@ -151,13 +146,12 @@ public final class ArchiveSelection {
     return commits + " of timeline " + range.timeline();
   }
 
-  /** The broker's log of {@code topic://news} is also called {@code log://news}. */
-  private boolean matches(String name, String address) {
-    return address.equals(name)
-        || (address.equals(MessageQuery.JOBS) && (withJobs || name.startsWith(address)))
-        || address.replaceFirst("^[a-z]+://", "").equals(name)
-        || address.equals(
-            BROKER_LOG + (name.startsWith(LOG) ? name.substring(LOG.length()) : name));
+  /** The name {@code topic://news} also stands for the broker's log of that topic. */
+  private boolean matches(DestinationPattern name, String address) {
+    return name.matches(address)
+        || (address.equals(MessageQuery.JOBS) && (withJobs || name.name().startsWith(address)))
+        || (address.startsWith("log://topic://")
+            && name.matches(address.substring("log://".length())));
   }
 
   private static SelectedMessages read(Path archive, MessageQuery query, Supplier<ProgressBar> bars)

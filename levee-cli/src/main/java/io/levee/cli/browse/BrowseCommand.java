@@ -14,7 +14,6 @@ import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Search;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
-import io.levee.cli.option.DestinationPattern;
 import io.levee.cli.option.SizeConverter;
 import io.levee.cli.option.StoreConverter;
 import io.levee.store.MessageStore;
@@ -178,11 +177,7 @@ public final class BrowseCommand extends Subcommand {
   private Inspection open(StorePlace place) throws IOException {
     if (archive.appliesTo(
         place, selection.times(), spec, "--subscription", "--delayed", "--retries")) {
-      return archive.open(
-          place,
-          DestinationPattern.exactNames(List.of(sourceName)),
-          selection.times(),
-          output::progressBar);
+      return archive.open(place, List.of(sourceName), selection.times(), output::progressBar);
     }
     return limit <= BRIEF_LIMIT
         ? Inspection.openBriefly(place, output::progressBar)

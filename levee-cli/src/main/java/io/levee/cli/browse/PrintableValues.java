@@ -1,5 +1,6 @@
 package io.levee.cli.browse;
 
+import io.levee.activemq.schema.RawProperties;
 import io.levee.cli.message.OpenWireValues;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -61,7 +62,7 @@ final class PrintableValues extends OpenWireValues {
   @Override
   protected String name(int length) throws IOException {
     budget -= length;
-    return lenientText(take(length));
+    return RawProperties.text(take(length));
   }
 
   @Override
@@ -69,7 +70,8 @@ final class PrintableValues extends OpenWireValues {
     int limit = spend(length);
     int needed = BodyView.bytesFor(limit);
     BodyView shown =
-        BodyView.text(length > needed ? readText(in, needed) : lenientText(take(length)), limit);
+        BodyView.text(
+            length > needed ? readText(in, needed) : RawProperties.text(take(length)), limit);
     truncated |= shown.truncated();
     return (String) shown.value();
   }

@@ -8,8 +8,10 @@ import io.levee.store.PlainText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,11 +30,15 @@ public final class DestinationJobs implements MessageSource {
   /** Counts the jobs of all destinations in one pass, when it is first asked. */
   static final class Census {
     private final MessageStore store;
+    private final boolean indexes;
+    private final Map<String, NavigableSet<Bookmark>> positions = new HashMap<>();
     private Map<String, Long> counts;
     private boolean damaged;
 
-    Census(MessageStore store) {
+    /** If it {@code indexes} them too, many destinations need no further pass each. */
+    Census(MessageStore store, boolean indexes) {
       this.store = store;
+      this.indexes = indexes;
     }
 
     /** Empty if the store has no broker's scheduler. {@code destination} has its scheme. */
@@ -63,7 +69,12 @@ public final class DestinationJobs implements MessageSource {
           page = all.after(page.getLast().position())) {
         for (FoundMessage job : page) {
           damaged |= job.isUnreadable();
-          Set.copyOf(targets(job)).forEach(target -> found.merge(target, 1L, Long::sum));
+          for (String target : Set.copyOf(targets(job))) {
+            found.merge(target, 1L, Long::sum);
+            if (indexes) {
+              positions.computeIfAbsent(target, _ -> new TreeSet<>()).add(job.position());
+            }
+          }
         }
       }
     }
@@ -142,9 +153,17 @@ public final class DestinationJobs implements MessageSource {
   @Override
   public List<FoundMessage> after(Bookmark position) {
     // A damaged job may be for any destination.
-    return count() == 0 && !census.damaged
-        ? List.of()
-        : all.after(position, job -> job.isUnreadable() || targets(job).contains(destination));
+    if ((count() > 0 && !census.indexes) || census.damaged) {
+      return all.after(position, job -> job.isUnreadable() || targets(job).contains(destination));
+    }
+    for (Bookmark next :
+        census.positions.getOrDefault(destination, new TreeSet<>()).tailSet(position, false)) {
+      Optional<FoundMessage> job = all.at(next);
+      if (job.isPresent()) {
+        return List.of(job.get());
+      }
+    }
+    return List.of();
   }
 
   /** The destination itself, if the broker has not created it yet. */

@@ -49,7 +49,7 @@ public final class DestinationSource implements MessageSource {
 
   /** The whole destination. */
   public DestinationSource(MessageStore store, DestinationInfo info) {
-    this(store, info, Optional.empty(), new DestinationJobs.Census(store));
+    this(store, info, Optional.empty(), new DestinationJobs.Census(store, false));
   }
 
   DestinationSource(

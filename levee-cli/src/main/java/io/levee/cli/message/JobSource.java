@@ -49,9 +49,20 @@ public final class JobSource implements MessageSource {
 
   @Override
   public List<FoundMessage> after(Bookmark position) {
+    return page(position, PAGE);
+  }
+
+  /** Empty if that job is gone. */
+  Optional<FoundMessage> at(Bookmark position) {
+    return page(new Bookmark(position.group(), position.number() - 1), 1).stream()
+        .filter(job -> job.position().equals(position))
+        .findAny();
+  }
+
+  private List<FoundMessage> page(Bookmark position, int size) {
     long due = Math.max(0, position.group());
     try {
-      return JobEntry.after(store, scheduler, due, position.number(), PAGE).stream()
+      return JobEntry.after(store, scheduler, due, position.number(), size).stream()
           .map(job -> found(job, decoder))
           .toList();
     } catch (StoreException e) { // a page fails only if it would begin with the damaged job

@@ -28,7 +28,7 @@ public final class LogSource implements MessageSource {
   private final JmsDecoder decoder = JmsDecoder.strict();
 
   public LogSource(MessageStore store, String topic) {
-    this(store, topic, new DestinationJobs.Census(store));
+    this(store, topic, new DestinationJobs.Census(store, false));
   }
 
   LogSource(MessageStore store, String topic, DestinationJobs.Census census) {

@@ -142,14 +142,9 @@ public class OpenWireValues {
     return MarshallingSupport.convertUTF8WithBuf(bytes, new char[bytes.length], 0, bytes.length);
   }
 
-  /** Decodes text for people. */
-  public static String lenientText(byte[] bytes) {
-    return RawProperties.text(bytes);
-  }
-
   /**
-   * Reads {@code count} bytes and the rest of their last character as {@link #lenientText}. It is
-   * empty at the end of {@code in}, which must support a mark.
+   * Reads {@code count} bytes and the rest of their last character as {@link RawProperties#text}.
+   * It is empty at the end of {@code in}, which must support a mark.
    */
   public static String readText(InputStream in, int count) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -163,7 +158,7 @@ public class OpenWireValues {
       }
       bytes.write(next);
     }
-    return lenientText(bytes.toByteArray());
+    return RawProperties.text(bytes.toByteArray());
   }
 
   static void requireShallow(int depth) throws IOException {

@@ -30,14 +30,11 @@ public final class Sources {
   /** The broker names its log topics with this prefix. */
   private static final String BROKER_TOPIC = "topic://";
 
-  /** Holds a second copy of a large transaction's messages until they are published. */
-  private static final String STAGING = LogSource.SCHEME + "levee-staging://";
-
   /**
    * What a name stands for.
    *
    * @param name the wildcard, or the name of the only source
-   * @param all in the order of their names
+   * @param all in the order in which they are taken
    * @param hint says that the name was not read as a wildcard, if that makes a difference
    */
   public record Matches(
@@ -55,7 +52,7 @@ public final class Sources {
       MessageStore store, String text, Optional<String> subscription, boolean jobs)
       throws IOException {
     DestinationPattern typed = DestinationPattern.of(text);
-    DestinationJobs.Census census = new DestinationJobs.Census(store);
+    DestinationJobs.Census census = new DestinationJobs.Census(store, jobs && typed.isWildcard());
     Map<String, Supplier<MessageSource>> all = all(store, census);
     if (subscription.isPresent()) {
       all.keySet().removeIf(address -> !address.startsWith(BROKER_TOPIC));
@@ -74,7 +71,7 @@ public final class Sources {
       if (subscription.isEmpty()) {
         sources.add(source);
       } else {
-        subscription(store, ((DestinationSource) source).info(), subscription.get())
+        subscription(store, ((DestinationSource) source).info(), subscription.get(), census)
             .ifPresent(sources::add);
       }
     }
@@ -91,16 +88,10 @@ public final class Sources {
         typed.literalHint(all.keySet()));
   }
 
-  /** A wildcard is for destinations, and reaches nothing that the broker keeps for itself. */
   private static List<String> named(Set<String> all, DestinationPattern pattern) {
     return !pattern.isWildcard() && all.contains(pattern.name())
         ? List.of(pattern.name())
-        : all.stream()
-            .filter(pattern::matches)
-            .filter(it ->
-                !pattern.isWildcard()
-                    || !(it.startsWith(JobSource.SCHEME) || it.startsWith(STAGING)))
-            .toList();
+        : all.stream().filter(pattern::matches).toList();
   }
 
   private static void requireOneKind(List<String> found, DestinationPattern pattern, boolean topic)
@@ -146,7 +137,8 @@ public final class Sources {
   }
 
   private static Optional<MessageSource> subscription(
-      MessageStore store, DestinationInfo topic, String name) throws IOException {
+      MessageStore store, DestinationInfo topic, String name, DestinationJobs.Census census)
+      throws IOException {
     List<SubscriptionInfo> all = store.subscriptions().list(topic.destination());
     List<SubscriptionInfo> found =
         all.stream().filter(each -> each.name().toUtf8().equals(name)).toList();
@@ -159,9 +151,7 @@ public final class Sources {
     }
     return found.stream()
         .findAny()
-        .map(it ->
-            new DestinationSource(
-                store, topic, Optional.of(it), new DestinationJobs.Census(store)));
+        .map(it -> new DestinationSource(store, topic, Optional.of(it), census));
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // the annotation is not a dependency

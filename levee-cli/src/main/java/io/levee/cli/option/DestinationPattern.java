@@ -19,6 +19,9 @@ public final class DestinationPattern {
   public static final String HELP =
       " A wildcard in quotes, such as 'DLQ.>' or 'orders.*.eu', selects all that match.";
 
+  /** Holds a second copy of a large transaction's messages until they are published. */
+  public static final String STAGING = "log://levee-staging://";
+
   private static final Pattern SCHEME = Pattern.compile("^[a-z]+://");
   private static final String EXACT = "exact:";
   private static final String WILDCARD = "wildcard:";
@@ -60,14 +63,6 @@ public final class DestinationPattern {
     return !forced && addresses.stream().anyMatch(exact::matches) ? exact : this;
   }
 
-  /** The names to ask an archive for. With a wildcard there are none, which stands for all. */
-  public static List<String> exactNames(List<String> texts) {
-    List<DestinationPattern> all = texts.stream().map(DestinationPattern::of).toList();
-    return all.stream().anyMatch(DestinationPattern::isWildcard)
-        ? List.of()
-        : all.stream().map(DestinationPattern::name).toList();
-  }
-
   /** Without {@code exact:} or {@code wildcard:}. */
   public String name() {
     return name;
@@ -77,11 +72,17 @@ public final class DestinationPattern {
     return wildcard;
   }
 
-  /** {@code address} has its scheme, as in {@code queue://orders}. */
+  /**
+   * {@code address} has its scheme, as in {@code queue://orders}. A wildcard is for destinations,
+   * and reaches nothing that the broker keeps for itself.
+   */
   public boolean matches(String address) {
     String known = alias(address);
     if (!wildcard) {
       return alias(name).equals(known) || name.equals(bare(known)) || name.equals(bare(address));
+    }
+    if (known.startsWith(STAGING) || known.startsWith("scheduler://")) {
+      return false;
     }
     List<String> actual = partsOf(known);
     boolean open = parts.getLast().equals(">");

@@ -193,11 +193,7 @@ public final class ExportCommand extends Subcommand {
     Optional<Rescue> rescued = CatchUp.rescueUnlessCurrent(place.path(), rescue);
     Inspection inspection =
         archived
-            ? archive.open(
-                place,
-                DestinationPattern.exactNames(destinations),
-                selection.times(),
-                output::progressBar)
+            ? archive.open(place, destinations, selection.times(), output::progressBar)
             : open(place, piped);
     try (inspection;
         ExportSource source = ExportSource.open(inspection, destinations, inDoubt, totals);

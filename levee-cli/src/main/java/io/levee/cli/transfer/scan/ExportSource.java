@@ -67,7 +67,6 @@ public final class ExportSource implements AutoCloseable {
     this.engine = engine;
     this.store = store;
     this.offline = new OfflineStore(store);
-
     this.totals = totals;
   }
 
@@ -95,7 +94,8 @@ public final class ExportSource implements AutoCloseable {
                 + " holds an incomplete migration. The old store still has every message.");
       }
       // A selection by exact names holds nothing else.
-      if (selection.isEmpty() || DestinationPattern.exactNames(names).isEmpty()) {
+      if (selection.isEmpty()
+          || names.stream().anyMatch(it -> DestinationPattern.of(it).isWildcard())) {
         source.resolve(names);
       }
       source.findSetAside();
