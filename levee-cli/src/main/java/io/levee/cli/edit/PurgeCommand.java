@@ -1,7 +1,6 @@
 package io.levee.cli.edit;
 
 import io.levee.activemq.admin.OfflineStore;
-import io.levee.cli.admin.Inspection;
 import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.MessageSource;
@@ -40,17 +39,11 @@ public final class PurgeCommand extends WholeSourceCommand {
 
   @Mixin final DelayFilter delays = filter;
 
-  private boolean brokers;
   private boolean hasWarned;
 
   @Override
   Sources.Matches sources(MessageStore store) throws IOException {
     return resolve(store, sourceName, subscription);
-  }
-
-  @Override
-  void inspect(Inspection inspection) throws IOException {
-    brokers = inspection.isBrokers();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.levee.cli.edit;
 
-import io.levee.cli.admin.Inspection;
+import static java.util.Comparator.comparing;
+
 import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Sources;
@@ -11,6 +12,7 @@ import io.levee.store.Destination.Kind;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -51,13 +53,6 @@ public final class RemoveCommand extends WholeSourceCommand {
           "With --online, also remove it if messages arrive after the plan. The undo lacks those.")
   private boolean discardNew;
 
-  private boolean brokers;
-
-  @Override
-  void inspect(Inspection inspection) throws IOException {
-    brokers = inspection.isBrokers();
-  }
-
   /** A broker's subscription is one, however many topics its wildcard has reached. */
   @Override
   Sources.Matches sources(MessageStore store) throws IOException {
@@ -74,7 +69,10 @@ public final class RemoveCommand extends WholeSourceCommand {
           resolve(store, "wildcard:topic://>", first.subscription().map(Bytes::toUtf8));
       if (all.all().size() > named.all().size()) {
         String hint = "The subscription also covers other topics, and is removed from all.";
-        return new Sources.Matches(all.name(), true, all.all(), Optional.of(hint));
+        // A named topic goes last, so that the command can be repeated after an interruption.
+        List<MessageSource> order =
+            all.all().stream().sorted(comparing(it -> it.name().equals(first.name()))).toList();
+        return new Sources.Matches(all.name(), true, order, Optional.of(hint));
       }
     }
     return named;

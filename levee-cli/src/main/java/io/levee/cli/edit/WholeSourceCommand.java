@@ -1,10 +1,12 @@
 package io.levee.cli.edit;
 
+import io.levee.cli.admin.Inspection;
 import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.MessageStore;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,8 +14,16 @@ import java.util.stream.Stream;
 /** What {@code purge} and {@code remove} share. */
 abstract class WholeSourceCommand extends EditCommand {
 
+  /** Whether the store is a broker's. */
+  boolean brokers;
+
   WholeSourceCommand() {
     super(Verb.DELETE);
+  }
+
+  @Override
+  void inspect(Inspection inspection) throws IOException {
+    brokers = inspection.isBrokers();
   }
 
   @Override

@@ -21,6 +21,7 @@ import jakarta.jms.TextMessage;
 import jakarta.jms.Topic;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -89,6 +90,8 @@ final class RoutineEditsTest {
 
   private void undo(Levee.Result edit) {
     for (Object[] command : Archiving.undoCommands(edit, root)) {
+      Arrays.setAll(
+          command, i -> command[i] instanceof String word ? word.replace("'", "") : command[i]);
       boolean needsUrl = command[0].equals("resend") && !List.of(command).contains("--url");
       succeed(
           needsUrl ? ArchivedStoreCase.line(Stream.of(command), "--url", broker.url()) : command);
@@ -182,6 +185,11 @@ final class RoutineEditsTest {
 
     assertThat(edits.getFirst().text())
         .contains("Removed queue://old.b.", "Kept 1 delayed message");
+    // After an interruption, the same command must still find the subscription.
+    assertThat(edits.getLast().out().stream().filter(line -> line.startsWith("Removed")).toList())
+        .last()
+        .asString()
+        .contains("topic://news.a");
     assertThat(broker.service().getBroker().getDestinations())
         .noneMatch(it -> it.getPhysicalName().startsWith("old."));
     assertThatThrownBy(() -> session.unsubscribe("audit")).hasMessageContaining("No durable");
@@ -196,6 +204,52 @@ final class RoutineEditsTest {
     undo(edits.getLast());
     assertThat(ArchivedStoreCase.browse(data, "news.>", "--subscription", "app:audit"))
         .containsExactly("news a", "news b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aWildcardFindsTheJobsOfEachMatch(boolean stopped) throws Exception {
+    List<String> queues = List.of("later.b", "later.a", "other", "later.b", "later.a");
+    for (int i = 0; i < queues.size(); i++) {
+      session
+          .createProducer(new ActiveMQQueue(queues.get(i)))
+          .send(Jms.delayed(session, "job " + i, 3_600_000L * (i + 1)));
+    }
+    assertThat(ArchivedStoreCase.browse(data, "later.*", "--delayed"))
+        .containsExactly("job 1", "job 4", "job 0", "job 3");
+
+    edit(stopped, "purge DIR later.* --delayed");
+
+    assertThat(ArchivedStoreCase.browse(data, "scheduler://JMS")).containsExactly("job 2");
+  }
+
+  @Test
+  void aWildcardReadsOnlyItsMatchesFromAnArchive() throws Exception {
+    Jms.send(session, new ActiveMQQueue("old.a"), "wanted");
+    Jms.send(session, ORDERS, "other");
+    awaitArchived(broker);
+    Path archive = root.resolve("archive");
+    Path file = root.resolve("old.jsonl");
+
+    succeed("export", archive, file, "--destination", "old.>");
+
+    assertThat(file).content().contains("wanted").doesNotContain("other");
+    // Only the archive's reader says this, when it has taken no destination.
+    Levee.run("browse", archive, "new.>")
+        .assertRefused(Exit.FAILED, "The archive has no destination or log topic new.>");
+  }
+
+  @Test
+  void aQueueWithAWildcardsNameIsRemovedAlone() throws Exception {
+    Jms.send(session, new ActiveMQQueue("old.a"), "kept");
+    Jms.send(session, new ActiveMQQueue("old.>"), "literal");
+
+    Levee.Result removal = edit(false, "remove DIR old.>").getFirst();
+
+    assertThat(removal.text()).contains("Deleted 1 message", "Removed queue://old.>.");
+    assertThat(drainTexts(broker, "old.a")).containsExactly("kept");
+    undo(removal);
+    assertThat(ArchivedStoreCase.browse(data, "exact:old.>")).containsExactly("literal");
   }
 
   @Test
