@@ -16,6 +16,7 @@ import io.levee.Checkout;
 import io.levee.Jms;
 import io.levee.activemq.Logged;
 import io.levee.activemq.lifecycle.Tripwire.Point;
+import io.levee.cli.Levee;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreBackup;
 import io.levee.leveldb.StoreOptions;
@@ -138,6 +139,30 @@ final class ClusterFailoverTest {
 
   private static List<String> numbers(int count) {
     return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+  }
+
+  @Test
+  void aCorrectionAndARemovalOnTheLeaderHoldOnTheNext() throws Exception {
+    Path store = cluster.awaitLeader().directory();
+    Clients.send(url, "retired.a", "wrong");
+    Clients.send(url, "retired.b", "unwanted");
+    try (Connection client = connect(url + "&jms.clientID=gone")) {
+      client.createSession().createDurableSubscriber(new ActiveMQTopic("retired"), "all").close();
+    }
+
+    for (String edit :
+        List.of(
+            "move DIR retired.a --to corrected --all --body right",
+            "remove DIR queue://retired.>",
+            "remove DIR topic://retired --subscription gone:all")) {
+      Levee.run(Levee.words(edit + " --online --yes", store)).assertDone();
+    }
+    transferTo(cluster.standbys().get(0));
+
+    assertThat(drain(url, "corrected")).containsExactly("right");
+    assertThat(Levee.run("stats", cluster.awaitLeader().directory()).assertDone().text())
+        .contains("corrected")
+        .doesNotContain("retired.a", "retired.b", "gone:all");
   }
 
   @Test
