@@ -30,6 +30,7 @@ import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.ProgressListener;
 import io.levee.store.Scrubber;
+import io.levee.store.StoreException;
 import io.levee.store.StoreMetrics;
 import io.levee.store.StoreStatus;
 import io.levee.store.StoreTransaction;
