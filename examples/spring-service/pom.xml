@@ -94,7 +94,7 @@
         <configuration>
           <java>
             <googleJavaFormat>
-              <version>3.0.0-SNAPSHOT</version>
+              <version>2.0.0</version>
             </googleJavaFormat>
           </java>
         </configuration>
