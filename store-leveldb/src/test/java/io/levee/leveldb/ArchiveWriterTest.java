@@ -151,6 +151,33 @@ final class ArchiveWriterTest extends ArchiveCase {
   }
 
   @Test
+  void noRestoreChoosesBetweenAQuietOriginalAndItsCopyOnceBothAreRetired() throws Exception {
+    Path staging = root.resolve("staging");
+    copyTo(staging, Copy.FILES);
+    copyTo(restored, Copy.FILES);
+    start(staging);
+    send(1);
+    send(1);
+    long stagings = send(1);
+    close();
+    clock.advance(Duration.ofMinutes(1));
+    RestorePoint meanwhile = RestorePoint.at(clock.instant());
+    clock.advance(Duration.ofMinutes(1));
+    start(restored);
+    long newest = send(1);
+    close();
+    Files.createFile(timelineOf(live).retirementFile());
+    Files.createFile(timelineOf(staging).retirementFile());
+
+    for (RestorePoint point : List.of(meanwhile, RestorePoint.ofCommit(stagings))) {
+      assertThatThrownBy(() -> StoreArchive.restore(archive, root.resolve("new"), point))
+          .hasMessageContainingAll("retired, written by", "in " + staging, "--timeline ID");
+    }
+    assertThat(assertReplays(meanwhile.onTimeline(original))).isEqualTo(last);
+    assertThat(assertReplays(RestorePoint.NEWEST)).isEqualTo(newest);
+  }
+
+  @Test
   void aWriterThatReturnsVoidsItsRetirement() throws Exception {
     Path file = Files.createFile(timelineOf(live).retirementFile());
     start(live);

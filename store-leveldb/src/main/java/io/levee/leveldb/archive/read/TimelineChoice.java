@@ -5,7 +5,6 @@ import io.levee.leveldb.archive.RestorePoint;
 import io.levee.leveldb.archive.files.Timeline;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -30,12 +29,15 @@ public final class TimelineChoice {
       long commit = point.commit().getAsLong();
       fitting =
           all.stream()
-              .filter(line -> line.firstCommit() <= commit && commit <= line.lastCommit())
+              .filter(line ->
+                  line.firstCommit() <= commit
+                      && (commit <= line.lastCommit() || !line.isRetired()))
               .toList();
     } else if (!live.isEmpty() && live.getFirst().firstTimeMillis() <= millisOf(point)) {
       fitting = live;
     } else {
-      fitting = writtenAt(all, millisOf(point));
+      // A quiet original and a staging copy look like an original and its successor.
+      fitting = all.stream().filter(line -> line.firstTimeMillis() <= millisOf(point)).toList();
     }
     if (fitting.size() == 1) {
       return fitting.get(0);
@@ -43,7 +45,7 @@ public final class TimelineChoice {
     throw refusal(archive, all, fitting);
   }
 
-  /** Refuses a range that begins at {@code since}, while another timeline was still written. */
+  /** Refuses a range that begins before {@code chosen}, while another timeline was written. */
   static void requireOnly(Path archive, List<Timeline> all, Timeline chosen, RestorePoint since) {
     long millis = millisOf(since);
     List<Timeline> fitting =
@@ -53,7 +55,7 @@ public final class TimelineChoice {
                     || (line.lastTimeMillis() >= millis
                         && line.firstTimeMillis() < chosen.firstTimeMillis()))
             .toList();
-    if (fitting.size() > 1) {
+    if (fitting.size() > 1 && millis < chosen.firstTimeMillis()) {
       throw refusal(archive, all, fitting);
     }
   }
@@ -98,31 +100,13 @@ public final class TimelineChoice {
         .orElse(Long.MAX_VALUE);
   }
 
-  /**
-   * The timeline that began last before {@code millis}, and its rivals: those that were written
-   * beside it. Without a time, every other store is a rival, because a broker that has lost its
-   * disk starts an empty one.
-   */
-  private static List<Timeline> writtenAt(List<Timeline> all, long millis) {
-    List<Timeline> begun = all.stream().filter(line -> line.firstTimeMillis() <= millis).toList();
-    return begun.stream()
-        .max(Comparator.comparingLong(Timeline::firstTimeMillis))
-        .map(newest ->
-            begun.stream()
-                .filter(line ->
-                    line.lastTimeMillis() >= newest.firstTimeMillis()
-                        || line.equals(newest)
-                        || (millis == Long.MAX_VALUE && !line.storeId().equals(newest.storeId())))
-                .toList())
-        .orElse(List.of());
-  }
-
   private static String describe(List<Timeline> timelines) {
     return timelines.stream()
         .map(line ->
-            "%s (written by %s, store %s, commits %d to %d, until %s)"
+            "%s (%swritten by %s, store %s, commits %d to %d, until %s)"
                 .formatted(
                     line.id(),
+                    line.isRetired() ? "retired, " : "",
                     line.writer(),
                     line.storeId(),
                     line.firstCommit(),
