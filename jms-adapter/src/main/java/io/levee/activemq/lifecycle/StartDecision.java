@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Whether and how a broker's store starts. {@link #of} holds every rule, and reads and writes
@@ -26,6 +28,13 @@ record StartDecision(Action action, List<String> reasons) {
     /** For the disk to return, or for the lock that brings it. */
     WAIT,
     REFUSE
+  }
+
+  /** The reasons on one line, numbered if there are several. */
+  String refusal() {
+    return IntStream.range(0, reasons.size())
+        .mapToObj(i -> (reasons.size() > 1 ? "(" + (i + 1) + ") " : "") + reasons.get(i))
+        .collect(Collectors.joining(" "));
   }
 
   static StartDecision of(StartFacts facts) {
@@ -57,7 +66,7 @@ record StartDecision(Action action, List<String> reasons) {
 
     // 5. A migration that would be incomplete, or would deliver messages a second time.
     if (action != Action.OPEN && !facts.settings().wipes()) {
-      facts.source().fault().ifPresent(reasons::add);
+      reasons.addAll(facts.source().faults());
     }
     return new StartDecision(reasons.isEmpty() ? action : Action.REFUSE, reasons);
   }

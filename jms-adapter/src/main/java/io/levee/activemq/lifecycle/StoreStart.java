@@ -82,7 +82,7 @@ public final class StoreStart {
       decision = StartDecision.of(facts);
     }
     if (decision.action() == Action.REFUSE) {
-      throw new IOException(String.join(" Also: ", decision.reasons()) + " Nothing was changed.");
+      throw new IOException(decision.refusal());
     }
     return decision.action();
   }

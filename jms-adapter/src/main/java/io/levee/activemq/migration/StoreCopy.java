@@ -377,7 +377,7 @@ public final class StoreCopy implements AutoCloseable {
         requireUnused();
       }
       throw new IOException(
-          "%s has changed since the migration, or is a different store. Remove copyFrom to keep the messages of the Levee store. To migrate again, move the Levee store away."
+          "%s has changed since the migration, or is a different store, so the Levee store may lack its messages. If the Levee store is from a rehearsal, follow \"After a rehearsal\" in levee/docs/rollback.md. Otherwise move the Levee store away to migrate again, or remove copyFrom to keep the Levee store without those messages."
               .formatted(subject(source)));
     }
     LOG.info("Skipping the migration: {} was already copied into this store", source);
@@ -519,7 +519,8 @@ public final class StoreCopy implements AutoCloseable {
       return Optional.of(
           ("%s is blocked, but has changed since a migration or has no mark of one, so its messages"
                   + " may be the only ones. To copy them, first run 'levee unretire' on its"
-                  + " directory. See \"Undo the retirement\" in levee/docs/rollback.md.")
+                  + " directory, with --keep-current if it was copied over a rehearsal. See \"Undo the"
+                  + " retirement\" in levee/docs/rollback.md.")
               .formatted(subject(source)));
     }
     if (source.isRetired()) {

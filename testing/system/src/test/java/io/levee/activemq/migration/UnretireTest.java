@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.testkit.process.Launcher;
+import jakarta.jms.Message;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.Test;
 
 /** {@code levee unretire} destroys no journal, and mixes no two stores. */
@@ -48,30 +51,52 @@ final class UnretireTest extends MigrationCase {
     return IntStream.range(0, count).mapToObj(n -> n + "x".repeat(500_000)).toArray(String[]::new);
   }
 
+  /** Sends a message and schedules another on the old host, and copies its data directory. */
+  private void sendAndCopy(String text) throws Exception {
+    BrokerService old = oldBroker(kahaDb("elsewhere/old-host/kahadb"));
+    old.setDataDirectoryFile(directory.resolve("elsewhere/old-host").toFile());
+    old.setSchedulerSupport(true);
+    old.addConnector(address());
+    old.start();
+    send(text);
+    inSession(session -> {
+      Message later = session.createTextMessage(text);
+      later.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
+      session.createProducer(QUEUE).send(later);
+    });
+    stopOld();
+    copy(directory.resolve("elsewhere/old-host"), directory.resolve("data"));
+  }
+
   @Test
   void currentStoreOverARehearsalIsMigratedWholeAndBothKeepTheirJournals() throws Exception {
-    Path oldHost = directory.resolve("elsewhere/old-host/kahadb");
-    sendThrough(kahaDb(oldHost.toString()), "before");
-    copy(oldHost, kahaDb());
+    sendAndCopy("before");
     retire();
-    sendThrough(kahaDb(oldHost.toString()), "after");
-    copy(oldHost, kahaDb());
+    sendAndCopy("after");
+    adapter.setCopyFrom(stockKahaDb());
+    assertThat(refusal()).hasMessageContaining("After a rehearsal");
     Files.move(adapterDirectory(), directory.resolve("rehearsal"));
     List<Integer> journals = journalHashes();
 
     adapter.setCopyFrom(stockKahaDb());
-    assertThat(refusal()).hasMessageContaining("levee unretire");
+    assertThat(refusal())
+        .hasMessageContainingAll("levee unretire", "--keep-current", "scheduler is retired")
+        .hasMessageNotContaining("create-store");
     assertThat(exitWith(3, "unretire", kahaDb()).err().toString())
         .contains("two stores", "db-1.log.retired", "--keep-current");
     assertThat(journalHashes()).isEqualTo(journals).hasSize(2);
 
-    String[] words = documented("After a rehearsal", "sh").strip().split(" ", -1);
-    succeed(words[1], directory.resolve(words[2]), words[3]);
+    for (String line : documented("After a rehearsal", "sh").strip().lines().toList()) {
+      String[] words = line.strip().replace("localhost", "fault").split(" ", -1);
+      succeed(words[1], directory.resolve(words[2]), words[3]);
+    }
     assertThat(journalHashes()).containsExactlyInAnyOrderElementsOf(journals);
 
     copyAndRetire(stockKahaDb());
+    broker.setSchedulerSupport(true);
     start();
     assertThat(drain()).containsExactly("before", "after");
+    assertThat(broker.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs()).hasSize(2);
   }
 
   @Test
