@@ -152,6 +152,14 @@ final class SourceEdit {
       done.removed = edit.changed() > 0;
       done.kept = edit.reasonLeft().orElse(null);
       done.recreated = plan.recreated && done.removed;
+      if (done.removed && removal.get().withMessages()) {
+        context
+            .output()
+            .warn(
+                "Any message that reached "
+                    + name
+                    + " after the plan was discarded too. The count and the undo leave those out.");
+      }
       if (done.removed && done.undo != null && removesSubscription()) {
         done.undo
             .notes()

@@ -133,7 +133,10 @@ final class RemoveTest {
       assertThat(kept.text()).startsWith("Deleted 1 ").contains("--discard-new");
       assertThat(run(line + " --dry-run").text()).startsWith("Would delete 1 ");
 
-      confirmAfter(() -> put(store, source, message("more")), line + " --discard-new").assertDone();
+      Levee.Result removed =
+          confirmAfter(() -> put(store, source, message("more")), line + " --discard-new");
+      assertThat(removed.status()).isEqualTo(Exit.DONE);
+      assertThat(removed.err().toString()).contains("after the plan was discarded too");
     }
     assertThat(store.find(ORDERS)).isEmpty();
     assertThat(store.subscriptions().find(NEWS, OLD)).isEmpty();
