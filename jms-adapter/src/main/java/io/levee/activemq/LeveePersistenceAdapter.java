@@ -1,6 +1,5 @@
 package io.levee.activemq;
 
-import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.admin.AdapterMBean;
 import io.levee.activemq.admin.BranchControl;
 import io.levee.activemq.admin.BrokerEditor;
@@ -200,7 +199,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
         && !isRestartRequested()
         && !JvmShutdown.hasBegun()
         && !(e instanceof BrokerStoppedException)) {
-      LoggerFactory.getLogger(AdapterLog.NAME)
+      LoggerFactory.getLogger("io.levee.activemq.StartRefusal")
           .error(
               "Levee cannot start. {}",
               PlainText.of(Objects.requireNonNullElseGet(e.getMessage(), e::toString)));

@@ -46,6 +46,9 @@ class RootCommand extends CommandGroup {
           "org.apache.activemq.store.kahadb",
           "org.apache.activemq.transport.failover.FailoverTransport");
 
+  /** The adapter's line about a refused start, which the command prints itself. */
+  private static final String REFUSED_START = "io.levee.activemq.StartRefusal";
+
   private static final String RATIS = "org.apache.ratis";
 
   /** Ratis's gRPC uses java.util.logging, which forgets the level of an unreferenced logger. */
@@ -63,6 +66,8 @@ class RootCommand extends CommandGroup {
       System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
       SILENCED.forEach(name -> System.setProperty("org.slf4j.simpleLogger.log." + name, "info"));
       System.setProperty("org.slf4j.simpleLogger.log." + RATIS, "warn");
+    } else {
+      System.setProperty("org.slf4j.simpleLogger.log." + REFUSED_START, "off");
     }
     GRPC_LOG.setLevel(verbose ? Level.WARNING : Level.OFF);
     if (parsed.hasSubcommand() && parsed.subcommand().commandSpec().helpCommand()) {

@@ -35,7 +35,7 @@ public final class DeleteCommand extends EditCommand {
   private Optional<String> subscription = Optional.empty();
 
   @Mixin private Selection selection;
-  @Mixin final DelayFilter delays = filter;
+  @Mixin DelayFilter delays = filter;
 
   @Option(names = "--dispatched", description = DISPATCHED_HELP)
   private boolean dispatched;

@@ -37,7 +37,7 @@ public final class PurgeCommand extends WholeSourceCommand {
   @Option(names = "--subscription", paramLabel = "NAME", description = SUBSCRIPTION_HELP)
   private Optional<String> subscription = Optional.empty();
 
-  @Mixin final DelayFilter delays = filter;
+  @Mixin DelayFilter delays = filter;
 
   private boolean hasWarned;
 

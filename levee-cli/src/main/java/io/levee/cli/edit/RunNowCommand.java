@@ -39,7 +39,7 @@ public final class RunNowCommand extends EditCommand {
   private String sourceName;
 
   @Mixin private Selection selection;
-  @Mixin final DelayFilter delays = filter;
+  @Mixin DelayFilter delays = filter;
 
   @Option(names = "--all", description = "Select everything that waits.")
   private boolean all;

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 abstract class TransferCommand extends EditCommand {
 
   @Mixin private Selection selection;
-  @Mixin final DelayFilter delays = filter;
+  @Mixin DelayFilter delays = filter;
 
   @Option(names = "--all", description = "Select every message.")
   private boolean all;
