@@ -58,7 +58,7 @@ final class ImageStartTest {
     }
 
     Files.move(installation.data().resolve("levee"), directory.resolve("unmounted"));
-    assertThatThrownBy(this::run).hasMessageContaining("createIfMissing");
+    assertThatThrownBy(this::run).hasMessageContainingAll("There is no store", "create-store");
   }
 
   @Test
