@@ -397,10 +397,10 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     boolean wasOpen = handle.current().isPresent();
     try {
       lifecycle.close();
-      if (wasOpen && !replication().isSet()) {
+    } finally {
+      if (wasOpen && !replication().isSet()) { // the closing fails if the disk has gone
         start.stopped(isRestartRequested());
       }
-    } finally {
       temporary.stop();
       lifecycle.unlockMigrationSource();
       unregister(); // or the next broker in this JVM would find the MBeans' names taken

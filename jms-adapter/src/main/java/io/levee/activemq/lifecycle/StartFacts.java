@@ -116,12 +116,11 @@ record StartFacts(
     }
     boolean requested = Files.exists(settings.createRequest());
     Contents contents;
-    // A read error does not prove that a store has returned.
     if (!locked
         && !requested
         && !settings.wipes()
         && LOST.contains(store)
-        && !StoreDirectory.hasIndex(store)) {
+        && (denied.isPresent() || isMissing(store, false))) {
       contents = Contents.VANISHED;
     } else {
       contents = denied.isPresent() ? Contents.UNREADABLE : contents(settings);

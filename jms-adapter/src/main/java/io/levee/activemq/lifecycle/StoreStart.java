@@ -137,7 +137,6 @@ public final class StoreStart {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(StoreOpening.ASK_AGAIN_MILLIS));
       action = decide(false);
     }
-    StartFacts.noteVanished(settings.storeDirectory(), false);
     return action;
   }
 
@@ -218,6 +217,7 @@ public final class StoreStart {
   /** Records the store, and uses up the operator's request. {@code id} is that of an open store. */
   public void started(Optional<String> id) throws IOException {
     created.clear();
+    StartFacts.noteVanished(settings.storeDirectory(), false);
     if (!StartFacts.isMissing(settings.storeDirectory(), false)) {
       records.write(id);
     }
