@@ -109,7 +109,12 @@ final class UnmountedVolumeTest {
    * "library" has no broker.
    */
   private String start(String kind, String... more) throws IOException {
-    List<String> options = new ArrayList<>(List.of("-Djava.io.tmpdir=" + root.resolve("tmp")));
+    List<String> options =
+        new ArrayList<>(
+            List.of(
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Djava.io.tmpdir=" + root.resolve("tmp")));
     if (kind.equals("installed")) {
       options.add("-Dactivemq.conf=" + root.resolve("conf"));
     }
