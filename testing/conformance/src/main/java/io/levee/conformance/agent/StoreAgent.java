@@ -60,8 +60,9 @@ public final class StoreAgent {
   /** Levee's adapter must exist before the broker chooses its destination factory. */
   private static final class Building {
     @Advice.OnMethodEnter
-    static void createTheAdapter(@Advice.This BrokerService broker) throws IOException {
-      broker.getPersistenceAdapter();
+    static void createTheAdapter(@Advice.This Object broker) throws IOException {
+      // As the parameter's type, that class would be loaded while it is being transformed.
+      ((BrokerService) broker).getPersistenceAdapter();
     }
   }
 
