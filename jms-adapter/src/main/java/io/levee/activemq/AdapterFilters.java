@@ -6,18 +6,18 @@ import io.levee.activemq.admin.QueueFactory;
 import io.levee.activemq.admin.RecoveredBranchMBeans;
 import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.destination.DeadLetterAddresses;
-import io.levee.activemq.destination.DeadLetterFilter;
+import io.levee.activemq.destination.DeadLetters;
 import io.levee.activemq.destination.DurableAuditSize;
 import io.levee.activemq.destination.RedeliveryFilter;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.failover.Clients;
 import io.levee.activemq.failover.InactivityTimeouts;
-import io.levee.activemq.failover.ReconnectFilter;
+import io.levee.activemq.failover.Reconnects;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.fanout.RedeliveryJobs;
 import io.levee.activemq.lifecycle.LeaderFence;
 import io.levee.activemq.lifecycle.StoreLifecycle;
-import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.limit.RefusalReports;
 import io.levee.activemq.migration.UnknownNoLocal;
 import io.levee.activemq.scheduler.JobsAfterStart;
 import io.levee.activemq.transaction.InDoubtRemovalGuard;
@@ -108,8 +108,8 @@ final class AdapterFilters {
   /** These filters must see failures and events before plug-ins do, and hide aliases from them. */
   private static Broker abovePlugins(Broker next, StoreHandle handle, Clients clients) {
     return new Disconnects(
-        new RefusalFilter(
-            new ReconnectFilter(new OriginalIds(new DeadLetterFilter(next)), clients),
+        new RefusalReports(
+            new Reconnects(new OriginalIds(new DeadLetters(next)), clients),
             handle.quotas()::isInstalled));
   }
 }

@@ -127,7 +127,7 @@ public final class DeadLetterAddresses extends BrokerFilter {
     Transaction transaction = SENDING.get();
     SENDING.set(null);
     // The audit would not hear of a rollback, and drop the transaction's replay.
-    boolean held = transaction != null || DeadLetterFilter.isHeldCopy(message, consumer);
+    boolean held = transaction != null || DeadLetters.isHeldCopy(message, consumer);
     MessageId auditId = auditId(original, origin, held);
     Message standIn = original.copy();
     standIn.setRegionDestination(source);

@@ -2,7 +2,7 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.limit.RefusalReports;
 import io.levee.store.StoreException;
 import java.io.IOException;
 import java.util.Optional;
@@ -101,7 +101,7 @@ final class DispatchOrder {
           throw e;
         }
         IOException failure = gate.translated(refusal);
-        RefusalFilter.reportIfDeferred(context, message, failure);
+        RefusalReports.reportIfDeferred(context, message, failure);
         throw failure;
       } finally {
         progress.awaitsTurn = false;

@@ -5,7 +5,7 @@ import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.CommitPart;
 import io.levee.activemq.limit.DeadLetterSends;
-import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.limit.RefusalReports;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.transaction.BrokerTransaction;
@@ -166,7 +166,7 @@ public final class SendPath {
       pending = route(context, message, first, dispatch, also);
       return pending;
     } catch (IOException | SuppressReplyException e) {
-      RefusalFilter.reportIfDeferred(context, message, e);
+      RefusalReports.reportIfDeferred(context, message, e);
       throw e;
     } finally {
       if (first) {
@@ -493,7 +493,7 @@ public final class SendPath {
       return Optional.empty();
     }
     if (!message.isResponseRequired()) { // the broker does not wait for it
-      send.whenDone(failure -> RefusalFilter.report(context, failure));
+      send.whenDone(failure -> RefusalReports.report(context, failure));
       send.endDelay();
     }
     return Optional.of(send);
@@ -602,7 +602,7 @@ public final class SendPath {
    * elsewhere.
    */
   private static void reportFailure(ConnectionContext context, Message message, Throwable failure) {
-    if (!RefusalFilter.report(context, failure)) {
+    if (!RefusalReports.report(context, failure)) {
       LOG.debug("{} may not have been stored", message.getMessageId(), failure);
     }
   }

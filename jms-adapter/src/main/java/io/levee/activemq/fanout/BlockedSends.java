@@ -1,7 +1,7 @@
 package io.levee.activemq.fanout;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.limit.RefusalReports;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.schema.MessageKey;
 import io.levee.leveldb.heap.HeapReserve;
@@ -133,9 +133,9 @@ final class BlockedSends {
       }
       // Either may disconnect the client instead.
       if (cause instanceof ResourceAllocationException e && Refusals.find(e).isEmpty()) {
-        RefusalFilter.reportLimit(context, e);
+        RefusalReports.reportLimit(context, e);
       } else if (cause instanceof Exception e) {
-        RefusalFilter.reportIfDeferred(context, message, e);
+        RefusalReports.reportIfDeferred(context, message, e);
       }
       reply =
           new ExceptionResponse(Refusals.find(cause).<Throwable>map(Refusals::toJms).orElse(cause));

@@ -32,7 +32,7 @@ public final class FanOutFilter extends BrokerFilter {
   private volatile long asyncFromBytes = Long.MAX_VALUE;
 
   public FanOutFilter(Broker next, FanOuts.Store store) {
-    super(new UntransactedEvents(new RemovalFilter(next, store)));
+    super(new UntransactedEvents(new DestinationRemovals(next, store)));
     this.fanOuts = new FanOuts(next.getBrokerService(), store);
     this.blocked = new BlockedSends(getNext(), fanOuts);
   }

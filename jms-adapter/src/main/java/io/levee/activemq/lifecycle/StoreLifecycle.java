@@ -7,7 +7,7 @@ import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.ReportedSize;
-import io.levee.activemq.migration.FirstCommitFilter;
+import io.levee.activemq.migration.FirstCommit;
 import io.levee.activemq.migration.StoreCopy;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.BrokerCollections;
@@ -128,7 +128,7 @@ public final class StoreLifecycle {
   public Broker guardMigration(Broker next) {
     return handle.current().isPresent() && migration == null
         ? next
-        : new FirstCommitFilter(next, () -> migration);
+        : new FirstCommit(next, () -> migration);
   }
 
   /** Uses the open store of a cluster's leader. {@code failures} hears of lasting failures. */

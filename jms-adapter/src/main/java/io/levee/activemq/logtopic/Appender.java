@@ -1,7 +1,7 @@
 package io.levee.activemq.logtopic;
 
 import io.levee.activemq.access.PlainLogger;
-import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.limit.RefusalReports;
 import io.levee.activemq.limit.Refusals;
 import io.levee.leveldb.heap.OomSafeFuture;
 import jakarta.jms.JMSException;
@@ -46,7 +46,7 @@ final class Appender {
       }
     } catch (Exception e) {
       // The broker drops the exception of a send that flow control had deferred.
-      RefusalFilter.reportIfDeferred(context, message, e);
+      RefusalReports.reportIfDeferred(context, message, e);
       throw e;
     }
   }

@@ -6,7 +6,7 @@ import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.InternalSend;
-import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.limit.RefusalReports;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.leveldb.heap.OomSafeFuture;
@@ -174,7 +174,7 @@ public final class StoredTopicLog {
         try {
           entry = logged(message);
         } catch (IOException e) {
-          RefusalFilter.reportIfDeferred(context, message, e);
+          RefusalReports.reportIfDeferred(context, message, e);
           throw e;
         }
         AtomicBoolean joined = new AtomicBoolean();

@@ -5,7 +5,7 @@ import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.host.ReplyInterceptor;
 import io.levee.activemq.limit.DerivedContext;
 import io.levee.activemq.limit.DestinationSettings;
-import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.limit.RefusalReports;
 import io.levee.activemq.limit.Refusals;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.TransactionRolledBackException;
@@ -61,7 +61,7 @@ public final class PostponableSend {
   static boolean applies(ProducerBrokerExchange producer, Message message) {
     return message.isInTransaction()
         && producer.getConnectionContext().getConnection() != null
-        && (message.isResponseRequired() || RefusalFilter.hasWindow(producer));
+        && (message.isResponseRequired() || RefusalReports.hasWindow(producer));
   }
 
   /** Sends {@code message} to {@code next}. */

@@ -14,7 +14,7 @@ final class RuleClock {
   }
 
   static Clients clientsOf(BrokerService broker) throws Exception {
-    return ((ReconnectFilter) broker.getBroker().getAdaptor(ReconnectFilter.class)).clients;
+    return ((Reconnects) broker.getBroker().getAdaptor(Reconnects.class)).clients;
   }
 
   void advance(Duration time) {

@@ -36,13 +36,13 @@ import org.slf4j.Logger;
  * the destination's other {@link DroppedMessages}. It sits above the plug-ins, which may send
  * something else instead, or nothing.
  */
-public final class DeadLetterFilter extends BrokerFilter {
+public final class DeadLetters extends BrokerFilter {
 
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   private final RefusedDeadLetters refused = new RefusedDeadLetters(this);
 
-  public DeadLetterFilter(Broker next) {
+  public DeadLetters(Broker next) {
     super(next);
   }
 

@@ -25,13 +25,13 @@ import org.apache.activemq.command.TransactionId;
  * first. Connecting, browsing, open transactions and the broker's own work, such as expiry, do not
  * count.
  */
-public final class FirstCommitFilter extends BrokerFilter {
+public final class FirstCommit extends BrokerFilter {
 
   private final Supplier<StoreCopy> migration;
   private final Set<ConsumerId> browsers = ConcurrentHashMap.newKeySet();
 
   /** {@code migration} supplies null if there is none. */
-  public FirstCommitFilter(Broker next, Supplier<StoreCopy> migration) {
+  public FirstCommit(Broker next, Supplier<StoreCopy> migration) {
     super(next);
     this.migration = migration;
   }

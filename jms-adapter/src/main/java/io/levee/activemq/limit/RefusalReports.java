@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  * <p>The broker treats an {@link IOException} from an asynchronous command as a broken transport
  * and drops the connection. A {@code failover:} client would then resend the command for ever.
  */
-public final class RefusalFilter extends BrokerFilter {
+public final class RefusalReports extends BrokerFilter {
 
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
   private static final ThreadLocal<Boolean> SENDING = ThreadLocal.withInitial(() -> false);
@@ -41,7 +41,7 @@ public final class RefusalFilter extends BrokerFilter {
    * refusal by the store. The broker alone would keep it in the producer's window, and confirm it
    * to an MQTT client.
    */
-  public RefusalFilter(Broker next, BooleanSupplier hasQuotas) {
+  public RefusalReports(Broker next, BooleanSupplier hasQuotas) {
     super(next);
     this.hasQuotas = hasQuotas;
   }
@@ -78,7 +78,7 @@ public final class RefusalFilter extends BrokerFilter {
   /** Call before the reply to a send that flow control has failed, also outside the chain. */
   public static void reportLimit(ConnectionContext context, Exception failure) {
     if (Protocols.isMqtt(context)
-        && context.getBroker().getAdaptor(RefusalFilter.class) instanceof RefusalFilter filter
+        && context.getBroker().getAdaptor(RefusalReports.class) instanceof RefusalReports filter
         && filter.hasQuotas.getAsBoolean()) {
       disconnect(context, failure);
     }

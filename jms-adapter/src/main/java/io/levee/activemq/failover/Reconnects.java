@@ -15,13 +15,13 @@ import org.apache.activemq.command.TransactionId;
  * It sits above the plug-ins, so that they never see a {@link DeliveryAlias}. A step only marks a
  * transaction as refused; the filter below the plug-ins rolls it back.
  */
-public final class ReconnectFilter extends BrokerFilter {
+public final class Reconnects extends BrokerFilter {
 
   final Clients clients;
   private final StaleMessages stale;
   private final SilentConsumers silent;
 
-  public ReconnectFilter(Broker next, Clients clients) {
+  public Reconnects(Broker next, Clients clients) {
     super(next);
     this.clients = clients;
     stale = new StaleMessages(next);

@@ -16,13 +16,13 @@ import org.apache.activemq.command.DestinationInfo;
 import org.slf4j.Logger;
 
 /** Looks after the sends that are under way when the broker removes their destination. */
-final class RemovalFilter extends BrokerFilter {
+final class DestinationRemovals extends BrokerFilter {
 
-  private static final Logger log = PlainLogger.of(RemovalFilter.class);
+  private static final Logger log = PlainLogger.of(DestinationRemovals.class);
 
   private final FanOuts.Store store;
 
-  RemovalFilter(Broker next, FanOuts.Store store) {
+  DestinationRemovals(Broker next, FanOuts.Store store) {
     super(next);
     this.store = store;
   }
