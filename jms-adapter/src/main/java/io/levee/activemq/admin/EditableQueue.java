@@ -3,6 +3,7 @@ package io.levee.activemq.admin;
 import io.levee.activemq.admin.EditTransaction.Route;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
+import io.levee.activemq.host.SelectorGuard;
 import io.levee.activemq.limit.BudgetedQueue;
 import io.levee.activemq.lookahead.GroupOwners;
 import io.levee.activemq.lookahead.Lookahead;
@@ -29,6 +30,7 @@ import org.apache.activemq.broker.region.IndirectMessageReference;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.MessageReferenceFilter;
 import org.apache.activemq.broker.region.QueueMessageReference;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
@@ -71,6 +73,26 @@ final class EditableQueue extends BudgetedQueue {
         super.pageInMessages(force, pageSize);
       }
     }
+  }
+
+  @Override
+  public void addSubscription(ConnectionContext context, Subscription consumer) throws Exception {
+    SelectorGuard.install(consumer);
+    super.addSubscription(context, consumer);
+  }
+
+  /** Guards a selector that JMX has replaced, also for a selector-aware virtual topic. */
+  @Override
+  public List<Subscription> getConsumers() {
+    List<Subscription> all = super.getConsumers();
+    all.forEach(SelectorGuard::install);
+    return all;
+  }
+
+  @Override
+  public boolean iterate() {
+    getConsumers(); // guards their selectors
+    return super.iterate();
   }
 
   @Override

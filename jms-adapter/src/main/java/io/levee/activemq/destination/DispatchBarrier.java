@@ -1,5 +1,6 @@
 package io.levee.activemq.destination;
 
+import io.levee.activemq.host.GuardedTopic;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import org.apache.activemq.broker.Broker;
@@ -66,7 +67,7 @@ final class DispatchBarrier implements SubscriptionRecoveryPolicy {
 
   /** A subclass may dispatch differently, and strict order allows no exception to the order. */
   private static boolean allowsIt(Topic topic) {
-    return topic.getClass() == Topic.class
+    return topic.getClass() == GuardedTopic.class
         && !(topic.getDispatchPolicy() instanceof StrictOrderDispatchPolicy);
   }
 

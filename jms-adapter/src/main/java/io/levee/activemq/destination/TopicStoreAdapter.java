@@ -4,6 +4,7 @@ import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.destination.LiveStatistics.SubscriptionStatistics;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.host.SelectorGuard;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.MemoryCeiling;
 import io.levee.activemq.limit.Pager;
@@ -215,7 +216,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     context.setMessageReference(message);
     try {
       return selector == null || SelectorParser.parse(selector).matches(context);
-    } catch (JMSException unreadable) {
+    } catch (JMSException | RuntimeException | StackOverflowError failed) {
       return false; // the subscription has just logged this, and takes it for no match
     }
   }
@@ -354,6 +355,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     Set<MessageId> dispatched = new HashSet<>();
     if (listener instanceof AbstractStoreCursor broker
         && broker.getSubscription() instanceof DurableTopicSubscription subscription) {
+      SelectorGuard.install(subscription);
       memory.register(subscription.getSubscriptionKey(), broker);
       // Pages start at the first unacknowledged message, also after the cache has delivered it. The
       // cursor's audit remembers only a few producers. What leaves this list is acknowledged.

@@ -83,6 +83,7 @@ public final class PrivateMembers {
     LOOKUP.requireAll();
     CursorMembers.requireAll();
     BranchOwners.requireAll();
+    SelectorGuard.requireAll();
   }
 
   /**

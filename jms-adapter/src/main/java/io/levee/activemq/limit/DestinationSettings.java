@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -7,6 +8,8 @@ import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.BaseDestination;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.virtual.CompositeDestination;
+import org.apache.activemq.broker.region.virtual.FilteredDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
 import org.apache.activemq.command.ActiveMQDestination;
@@ -18,14 +21,28 @@ public final class DestinationSettings {
   private DestinationSettings() {}
 
   public static Stream<VirtualTopic> virtualTopics(BrokerService broker) {
+    return virtual(broker, VirtualTopic.class);
+  }
+
+  /** The targets of composite destinations that have a selector. */
+  public static Stream<FilteredDestination> filteredTargets(BrokerService broker) {
+    return virtual(broker, CompositeDestination.class)
+        .<Collection<?>>map(CompositeDestination::getForwardTo)
+        .filter(Objects::nonNull)
+        .flatMap(Collection::stream)
+        .filter(FilteredDestination.class::isInstance)
+        .map(FilteredDestination.class::cast);
+  }
+
+  private static <T> Stream<T> virtual(BrokerService broker, Class<T> kind) {
     return Stream.ofNullable(broker.getDestinationInterceptors())
         .flatMap(Stream::of)
         .filter(VirtualDestinationInterceptor.class::isInstance)
         .map(each -> ((VirtualDestinationInterceptor) each).getVirtualDestinations())
         .filter(Objects::nonNull)
         .flatMap(Stream::of)
-        .filter(VirtualTopic.class::isInstance)
-        .map(VirtualTopic.class::cast);
+        .filter(kind::isInstance)
+        .map(kind::cast);
   }
 
   public static boolean covers(VirtualTopic topic, ActiveMQDestination name) {

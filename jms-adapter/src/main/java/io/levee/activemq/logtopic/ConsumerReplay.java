@@ -3,6 +3,7 @@ package io.levee.activemq.logtopic;
 import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.ReadPause;
+import io.levee.activemq.host.SelectorGuard;
 import io.levee.activemq.logtopic.ReplayingConsumer.GivenMessages;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
@@ -197,6 +198,7 @@ final class ConsumerReplay {
     MessageEvaluationContext context = new NonCachedMessageEvaluationContext();
     context.setDestination(topic.getActiveMQDestination());
     context.setMessageReference(message);
+    SelectorGuard.install(consumer);
     return consumer.matches(message, context);
   }
 }

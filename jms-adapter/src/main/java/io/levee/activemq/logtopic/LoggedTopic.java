@@ -1,5 +1,6 @@
 package io.levee.activemq.logtopic;
 
+import io.levee.activemq.host.GuardedTopic;
 import java.io.IOException;
 import java.util.List;
 import org.apache.activemq.broker.BrokerService;
@@ -20,7 +21,7 @@ import org.apache.activemq.usage.StoreUsage;
  * filter: ActiveMQ casts destinations to {@link Topic}, and only the topic knows when a send has
  * passed its interceptors, expiry and flow control.
  */
-final class LoggedTopic extends Topic {
+final class LoggedTopic extends GuardedTopic {
 
   private final TopicReplays replays;
   private final Appender appender;
@@ -42,8 +43,7 @@ final class LoggedTopic extends Topic {
         service,
         plain.getActiveMQDestination(),
         log.appendingOnAdd((TopicMessageStore) plain.getMessageStore(), appended::add),
-        ((RegionBroker) service.getRegionBroker()).getDestinationStatistics(),
-        service.getTaskRunnerFactory());
+        ((RegionBroker) service.getRegionBroker()).getDestinationStatistics());
     this.replays = new TopicReplays(this, log, replaying);
     this.appender = new Appender(log, replays::wake, replaying::wakeAll);
     this.appended = appended;

@@ -1,8 +1,7 @@
 package io.levee.activemq.logtopic;
 
 import io.levee.activemq.access.PlainLogger;
-import io.levee.activemq.host.DeferredFactory;
-import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.host.GuardedTopic;
 import io.levee.activemq.logtopic.LoggedCustomTopic.MovedSubscriptions;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
@@ -280,18 +279,13 @@ public final class ReplayBroker extends BrokerFilter {
       try {
         log.open(name);
         log.savedConsumers(name).forEach(consumer -> consumers.awaitBack(log, name, consumer));
-        return destination.getClass() == Topic.class && hasDefaultFactory()
+        return destination.getClass() == GuardedTopic.class
             ? replace((Topic) destination)
             : new LoggedCustomTopic(destination, log, consumers);
       } catch (Exception e) {
         throw new IllegalStateException(
             "Cannot open the log of " + name + ": " + e.getMessage(), e);
       }
-    }
-
-    private boolean hasDefaultFactory() {
-      return PrivateMembers.destinationFactory(regions.getBrokerService())
-          instanceof DeferredFactory;
     }
 
     private LoggedTopic replace(Topic plain) throws Exception {

@@ -1,5 +1,6 @@
 package io.levee.activemq.migration;
 
+import io.levee.activemq.host.SelectorGuard;
 import jakarta.jms.JMSException;
 import java.util.Optional;
 import org.apache.activemq.command.Message;
@@ -7,6 +8,7 @@ import org.apache.activemq.command.SubscriptionInfo;
 import org.apache.activemq.filter.BooleanExpression;
 import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.selector.SelectorParser;
+import org.apache.activemq.util.SubscriptionKey;
 
 /** Which messages of a topic a durable subscription wants. */
 public final class CopySelector {
@@ -22,7 +24,11 @@ public final class CopySelector {
     return new CopySelector(
         selector == null || selector.isBlank()
             ? Optional.empty()
-            : Optional.of(SelectorParser.parse(selector)));
+            : Optional.of(
+                new SelectorGuard(
+                    SelectorParser.parse(selector),
+                    selector,
+                    "the subscription " + new SubscriptionKey(subscription))));
   }
 
   boolean takesAll() {

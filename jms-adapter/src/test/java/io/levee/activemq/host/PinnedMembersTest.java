@@ -26,6 +26,7 @@ final class PinnedMembersTest {
       AbstractStoreCursor.batchList
       AbstractStoreCursor.lastCachedIds
       AbstractStoreCursor.size
+      AbstractSubscription.selectorExpression
       BrokerService.destinationFactory
       BrokerService.isScopeXaTransactionsByUser
       CursorAddSync.messageContext
