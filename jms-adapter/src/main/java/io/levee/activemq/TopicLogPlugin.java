@@ -1,6 +1,5 @@
 package io.levee.activemq;
 
-import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.host.PropertyText;
 import io.levee.activemq.logtopic.AppendLimits;
 import io.levee.activemq.logtopic.LogPolicies;
@@ -94,9 +93,14 @@ public final class TopicLogPlugin implements BrokerPlugin {
             adapter.handle(), () -> service.getSystemUsage().getMemoryUsage().getUsage());
     StoredTopicLog log =
         new StoredTopicLog(adapter.handle(), new TopicLogPolicyMap(policies), limits);
-    BrokerChain.insertBelowPlugins(
-        broker, next -> ReplayBroker.install(next, log, reconnectMillis));
-    ((FanOutFilter) broker.getAdaptor(FanOutFilter.class)).guardLogTopics(smallestRetainBytes());
+    // Below all plug-ins, so that authorization comes first whatever their order.
+    if (!(broker.getAdaptor(TransactionFilter.class) instanceof TransactionFilter above)) {
+      throw new IllegalStateException(
+          "The broker has no Levee filters. Set its persistenceAdapter before calling getBroker().");
+    }
+    above.setNext(new ReplayBroker(above.getNext(), log, reconnectMillis));
+    ((DeliveryFilter) broker.getAdaptor(DeliveryFilter.class))
+        .fanOuts.guardLogTopics(smallestRetainBytes());
     return broker;
   }
 

@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import io.levee.activemq.admin.AdapterMBean;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.failover.AcknowledgedRanges;
 import io.levee.activemq.failover.Client;
@@ -11,8 +12,11 @@ import io.levee.activemq.failover.SendsOutsideBranches;
 import io.levee.activemq.failover.TransactionPart;
 import io.levee.activemq.limit.Protocols;
 import io.levee.activemq.limit.StoreQuotas;
+import io.levee.activemq.migration.FirstCommit;
+import io.levee.activemq.migration.UnknownNoLocal;
 import io.levee.activemq.transaction.CompleteTransactions;
 import io.levee.activemq.transaction.HeldMessages;
+import io.levee.activemq.transaction.InDoubtRemovalGuard;
 import io.levee.activemq.transaction.OverlappingAcks;
 import io.levee.activemq.transaction.RefusedJoins;
 import io.levee.activemq.transaction.XaOutcomes;
@@ -20,55 +24,86 @@ import io.levee.dtx.BranchLocks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.MutableBrokerFilter;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.DestinationInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
+import org.apache.activemq.command.RemoveSubscriptionInfo;
 import org.apache.activemq.command.SessionId;
 import org.apache.activemq.command.SessionInfo;
 import org.apache.activemq.command.TransactionId;
 
 /**
- * Lists what begin, send, acknowledge, prepare, commit and rollback do, in order. The rules are in
- * the classes that it calls. Only this class rolls a transaction back.
+ * The filter below the plug-ins, so it sees only requests that have passed authentication and
+ * authorization. Each method lists its rules in order. Only this class rolls a transaction back.
  *
  * <p>The steps for a replay run only for a {@link Client} that has reconnected.
  */
-final class TransactionFilter extends BrokerFilter {
+final class TransactionFilter extends MutableBrokerFilter {
 
+  final Clients clients;
   private final StoreHandle handle;
-  private final Clients clients;
-  private final XaOutcomes outcomes;
-  private final ReplayedTransactions replays;
-  private final CompleteTransactions operations;
+  private final AdapterSettings settings;
+  private final FirstCommit firstCommit;
+  private final InDoubtRemovalGuard removals;
   private final SendsOutsideBranches outside;
   private final StoreQuotas quotas;
-  private final HeldMessages held;
-  private final OverlappingAcks overlaps;
-  private final AcknowledgedRanges ranges;
+
+  // These pass requests on, so setNext replaces them.
+  private XaOutcomes outcomes;
+  private ReplayedTransactions replays;
+  private CompleteTransactions operations;
+  private HeldMessages held;
+  private OverlappingAcks overlaps;
+  private AcknowledgedRanges ranges;
 
   TransactionFilter(
-      Broker next, StoreHandle handle, Clients clients, BooleanSupplier strictXaSends) {
+      Broker next,
+      StoreHandle handle,
+      Clients clients,
+      AdapterSettings settings,
+      FirstCommit firstCommit) {
     super(next);
     this.handle = handle;
     this.clients = clients;
-    outcomes = new XaOutcomes(next, handle);
-    replays = new ReplayedTransactions(next, clients);
-    operations = new CompleteTransactions(next);
-    outside = new SendsOutsideBranches(clients, strictXaSends);
+    this.settings = settings;
+    this.firstCommit = firstCommit;
+    removals = new InDoubtRemovalGuard(next, handle);
+    outside = new SendsOutsideBranches(clients, settings::hasStrictXaSends);
     quotas = handle.quotas();
-    held = new HeldMessages(next);
-    overlaps = new OverlappingAcks(next, held);
-    ranges = new AcknowledgedRanges(next, clients, overlaps);
+    setNext(next);
+  }
+
+  /** {@link TopicLogPlugin} inserts its filter here, before the broker starts. */
+  @Override
+  public void setNext(Broker below) {
+    super.setNext(below);
+    outcomes = new XaOutcomes(below, handle);
+    replays = new ReplayedTransactions(below, clients);
+    operations = new CompleteTransactions(below);
+    held = new HeldMessages(below);
+    overlaps = new OverlappingAcks(below, held);
+    ranges = new AcknowledgedRanges(below, clients, overlaps);
+  }
+
+  @Override
+  public void start() throws Exception {
+    removals.start();
+    super.start();
+    if (!settings.allowsJmxAdmin()) {
+      AdapterMBean.unregisterRecoveredBranches(getBrokerService());
+    }
   }
 
   /** A replayed join can arrive while another connection prepares or completes the branch. */
@@ -83,7 +118,7 @@ final class TransactionFilter extends BrokerFilter {
 
   private Void begin(ConnectionContext context, TransactionId id) throws Exception {
     outcomes.requireUnused(id);
-    next.beginTransaction(context, id);
+    super.beginTransaction(context, id);
     if (!outcomes.isForeign(context, id)) {
       replays.begun(context, id);
     }
@@ -92,6 +127,7 @@ final class TransactionFilter extends BrokerFilter {
 
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    firstCommit.send(producer, message);
     Client client = clients.of(producer.getConnectionContext());
     try {
       applySend(client, producer, message);
@@ -140,6 +176,7 @@ final class TransactionFilter extends BrokerFilter {
   /** If another connection rolled the branch back meanwhile, the message would stay locked. */
   @Override
   public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    firstCommit.acknowledge(consumer, ack);
     if (outcomes.isForeign(consumer.getConnectionContext(), ack.getTransactionId())) {
       throw RefusedJoins.refuse(consumer.getConnectionContext(), ack, ack.getTransactionId());
     }
@@ -171,6 +208,7 @@ final class TransactionFilter extends BrokerFilter {
 
   @Override
   public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    firstCommit.announce(context);
     outcomes.requireOwn(context, id);
     return outcomes.inTurn(
         id,
@@ -219,6 +257,7 @@ final class TransactionFilter extends BrokerFilter {
   @Override
   public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
+    firstCommit.announce(context);
     outcomes.requireOwn(context, id);
     CompletedBranchReplays replay = CompletedBranchReplays.take(clients.of(context), id);
     try {
@@ -241,7 +280,7 @@ final class TransactionFilter extends BrokerFilter {
     }
     requireWhole(context, id, parts);
     try {
-      next.commitTransaction(context, id, onePhase);
+      super.commitTransaction(context, id, onePhase);
     } catch (XAException e) {
       throw CompleteTransactions.explainFailedCommit(id, e);
     }
@@ -311,7 +350,7 @@ final class TransactionFilter extends BrokerFilter {
   private void rollBack(ConnectionContext context, TransactionId id, List<TransactionPart> parts)
       throws Exception {
     try {
-      next.rollbackTransaction(context, id);
+      super.rollbackTransaction(context, id);
     } finally {
       outside.rolledBack(parts);
     }
@@ -325,25 +364,40 @@ final class TransactionFilter extends BrokerFilter {
 
   @Override
   public TransactionId[] getPreparedTransactions(ConnectionContext context) throws Exception {
-    return outcomes.withHeuristic(context, next.getPreparedTransactions(context));
+    return outcomes.withHeuristic(context, super.getPreparedTransactions(context));
   }
 
   @Override
   public void preProcessDispatch(MessageDispatch dispatch) {
     ranges.dispatching(dispatch);
-    next.preProcessDispatch(dispatch);
+    super.preProcessDispatch(dispatch);
   }
 
   @Override
   public void addConnection(ConnectionContext context, ConnectionInfo info) throws Exception {
-    next.addConnection(context, info);
+    super.addConnection(context, info);
     operations.watchConnector(context);
     try {
       clients.add(context, info);
     } catch (IOException | RuntimeException e) {
-      next.removeConnection(context, info, e); // the broker would keep the client id reserved
+      super.removeConnection(context, info, e); // the broker would keep the client id reserved
       throw FailedReconnects.delayAndTranslate(getBrokerService(), handle, context, e);
     }
+  }
+
+  @Override
+  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    if (!info.isDurable()) {
+      return super.addConsumer(context, info);
+    }
+    firstCommit.announce(context);
+    return removals.addDurableConsumer(
+        context,
+        info,
+        () -> {
+          UnknownNoLocal.learn(getBrokerService(), handle, context.getClientId(), info);
+          return super.addConsumer(context, info);
+        });
   }
 
   @Override
@@ -352,12 +406,33 @@ final class TransactionFilter extends BrokerFilter {
   }
 
   @Override
+  public void removeSubscription(ConnectionContext context, RemoveSubscriptionInfo info)
+      throws Exception {
+    firstCommit.announce(context);
+    removals.removeSubscription(info, () -> super.removeSubscription(context, info));
+  }
+
+  @Override
+  public void removeDestination(ConnectionContext context, ActiveMQDestination name, long timeout)
+      throws Exception {
+    removals.removeDestination(name, () -> super.removeDestination(context, name, timeout));
+  }
+
+  @Override
+  public void removeDestinationInfo(ConnectionContext context, DestinationInfo info)
+      throws Exception {
+    firstCommit.announce(context, info.getDestination());
+    removals.removeDestination(
+        info.getDestination(), () -> super.removeDestinationInfo(context, info));
+  }
+
+  @Override
   public void removeSession(ConnectionContext context, SessionInfo info) throws Exception {
     Client client = clients.of(context);
     if (client != null) {
       client.removeSession(info.getSessionId());
     }
-    next.removeSession(context, info);
+    super.removeSession(context, info);
   }
 
   @Override
@@ -369,7 +444,7 @@ final class TransactionFilter extends BrokerFilter {
         outcomes.inTurn(id, () -> rollBackIfOwn(context, id));
       }
     } finally {
-      next.removeConnection(context, info, error);
+      super.removeConnection(context, info, error);
     }
   }
 

@@ -5,6 +5,7 @@ import javax.management.ObjectName;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.jmx.AnnotatedMBean;
 import org.apache.activemq.broker.jmx.BrokerMBeanSupport;
+import org.apache.activemq.broker.jmx.ManagementContext;
 
 /** The broker's management view of the adapter, from its registration to its removal. */
 public final class AdapterMBean {
@@ -36,5 +37,19 @@ public final class AdapterMBean {
 
   public void unregister() throws JMException {
     broker.getManagementContext().unregisterMBean(name);
+  }
+
+  /**
+   * Removes ActiveMQ's {@code RecoveredXaTransaction} MBeans, with which JMX can complete XA
+   * branches. The broker registers them only while it starts.
+   */
+  public static void unregisterRecoveredBranches(BrokerService broker) throws Exception {
+    if (broker.isUseJmx()) {
+      ManagementContext jmx = broker.getManagementContext();
+      String recovered = broker.getBrokerObjectName() + ",transactionType=RecoveredXaTransaction,*";
+      for (ObjectName name : jmx.queryNames(new ObjectName(recovered), null)) {
+        jmx.unregisterMBean(name);
+      }
+    }
   }
 }

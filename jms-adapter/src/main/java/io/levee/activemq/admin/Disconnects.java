@@ -23,7 +23,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.Connection;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
@@ -51,11 +50,17 @@ import org.apache.activemq.util.SubscriptionKey;
  * <p>The connection's other messages have not failed. They are marked as redelivered, but their
  * counts stay, or a few edits would make dead letters of them.
  */
-public final class Disconnects extends BrokerFilter {
+public final class Disconnects {
+
+  /** The broker filter that applies these rules. */
+  public interface Owner {
+    Disconnects disconnects();
+  }
 
   private static final int WAIT_SECONDS = 10;
   private static final int MAX_NAME_CHARS = 120;
 
+  private final Broker broker;
   private final Set<Connection> closing = ConcurrentHashMap.newKeySet();
 
   /**
@@ -72,12 +77,12 @@ public final class Disconnects extends BrokerFilter {
   private final Map<SubscriptionKey, Integer> keptOut = new ConcurrentHashMap<>();
   private final WeakIdentitySet<Message> returned = new WeakIdentitySet<>();
 
-  public Disconnects(Broker next) {
-    super(next);
+  public Disconnects(Broker broker) {
+    this.broker = broker;
   }
 
   static Disconnects of(Broker broker) {
-    return (Disconnects) broker.getAdaptor(Disconnects.class);
+    return ((Owner) broker.getAdaptor(Owner.class)).disconnects();
   }
 
   /** Why a message of {@code consumer} stays, and the way out. */
@@ -158,7 +163,7 @@ public final class Disconnects extends BrokerFilter {
             closing.remove(connection);
           }
         });
-    getBrokerService().getTaskRunnerFactory().execute(stopped);
+    broker.getBrokerService().getTaskRunnerFactory().execute(stopped);
     return stopped;
   }
 
@@ -173,19 +178,16 @@ public final class Disconnects extends BrokerFilter {
     }
   }
 
-  @Override
-  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+  public void awaitEdits(ConnectionContext context, ConsumerInfo info) throws Exception {
     while (info.isDurable()
         && keptOut.containsKey(
             new SubscriptionKey(context.getClientId(), info.getSubscriptionName()))
         && !context.getStopping().get()) { // the edit may be waiting for this very connection
       Thread.sleep(10);
     }
-    return next.addConsumer(context, info);
   }
 
-  @Override
-  public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+  public void removingConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
     mayHaveCopy.remove(info.getConsumerId());
     if (context.getConnection() != null
         && closing.contains(context.getConnection())
@@ -201,20 +203,16 @@ public final class Disconnects extends BrokerFilter {
         mayHaveCopy.put(info.getConsumerId(), own.getPrefetchSize());
       }
     }
-    next.removeConsumer(context, info);
   }
 
-  @Override
-  public void removeConnection(ConnectionContext context, ConnectionInfo info, Throwable error)
-      throws Exception {
+  public void removingConnection(ConnectionContext context, ConnectionInfo info, Throwable error) {
     if (error == null && !context.getStopping().get()) { // the client has closed it
       aliases.remove(info.getConnectionId().getValue());
     }
-    next.removeConnection(context, info, error);
   }
 
-  @Override
-  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+  /** Resolves the aliases in {@code ack}. Returns false if the broker must not see it. */
+  public boolean admit(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
     DeliveryAlias alias = alias(ack.getConsumerId());
     if (alias != null) {
       Optional.ofNullable(ack.getFirstMessageId())
@@ -227,13 +225,13 @@ public final class Disconnects extends BrokerFilter {
       } else if (isOldCopy(ack)) {
         ConnectionContext context = consumer.getConnectionContext();
         String cause = "it retries an old copy of a message";
-        BrokerTransactions.get(next, context, ack.getTransactionId())
+        BrokerTransactions.get(broker, context, ack.getTransactionId())
             .setRollbackOnly(new TransactionRolledBackException(cause));
         var _ = stop(context.getConnection(), cause);
-        return;
+        return false;
       }
     }
-    next.acknowledge(consumer, ack);
+    return true;
   }
 
   private DeliveryAlias alias(ConsumerId consumer) {
@@ -261,20 +259,21 @@ public final class Disconnects extends BrokerFilter {
   }
 
   private Subscription find(ActiveMQDestination source, ConsumerId consumer) throws JMSException {
-    RegionBroker regions = (RegionBroker) getAdaptor(RegionBroker.class);
+    RegionBroker regions = (RegionBroker) broker.getAdaptor(RegionBroker.class);
     return ((AbstractRegion) regions.getRegion(source)).getSubscriptions().get(consumer);
   }
 
-  @Override
-  public void preProcessDispatch(MessageDispatch dispatch) {
-    boolean mark = returned.contains(dispatch.getMessage()); // later filters may replace it
-    next.preProcessDispatch(dispatch);
-    if (mark) {
-      RedeliveryFilter.markRedelivered(dispatch);
-      DeliveryAlias alias = alias(dispatch.getConsumerId());
-      if (alias != null) {
-        dispatch.setMessage(alias.apply(dispatch.getMessage()));
-      }
+  /** Whether a disconnect has taken the message of {@code dispatch} back. */
+  public boolean hasReturned(MessageDispatch dispatch) {
+    return returned.contains(dispatch.getMessage());
+  }
+
+  /** Shows such a message as a redelivery. */
+  public void mark(MessageDispatch dispatch) {
+    RedeliveryFilter.markRedelivered(dispatch);
+    DeliveryAlias alias = alias(dispatch.getConsumerId());
+    if (alias != null) {
+      dispatch.setMessage(alias.apply(dispatch.getMessage()));
     }
   }
 }

@@ -3,8 +3,8 @@ package io.levee.activemq.admin;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.TopicStoreAdapter;
-import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.fanout.FanOutTransaction;
+import io.levee.activemq.fanout.FanOuts;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
@@ -181,7 +181,7 @@ final class EditTransaction implements AutoCloseable {
     Destination outermost = broker.addDestination(context, name, false);
     Destination region = BrokerEditor.unwrap(outermost);
     if (route == Route.FORWARDED || route == Route.COPY) {
-      return new Target(region, producer, FanOutFilter.forwards(outermost));
+      return new Target(region, producer, FanOuts.forwards(outermost));
     }
     producer.setMutable(false); // so the broker does not look the destination up
     producer.setRegion(((RegionBroker) broker.getAdaptor(RegionBroker.class)).getRegion(name));

@@ -5,8 +5,7 @@ import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.limit.Protocols;
 import io.levee.activemq.schema.MessageCopies;
 import java.io.IOException;
-import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.AbstractRegion;
 import org.apache.activemq.broker.region.RegionBroker;
@@ -20,31 +19,26 @@ import org.slf4j.Logger;
  * another. Only the id's text changes, and these clients do not acknowledge by it. STOMP clients
  * do, consoles pass what they browse to JMX, and a bridge may serve either; they get the copy's id.
  */
-public final class OriginalIds extends BrokerFilter {
+public final class OriginalIds {
 
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
-  public OriginalIds(Broker next) {
-    super(next);
-  }
+  private OriginalIds() {}
 
-  @Override
-  public void preProcessDispatch(MessageDispatch dispatch) {
-    next.preProcessDispatch(dispatch);
+  public static void show(BrokerService broker, MessageDispatch dispatch) {
     Message message = dispatch.getMessage();
     if (message != null
         && message.getOriginalDestination() != null
         && MessageCopies.isTagged(message.getMessageId())) {
       try {
-        adapt(dispatch);
+        adapt(dispatch, consumer(broker, dispatch));
       } catch (IOException e) {
         LOG.warn("Cannot read the properties of {}", message.getMessageId(), e);
       }
     }
   }
 
-  private void adapt(MessageDispatch dispatch) throws IOException {
-    Subscription consumer = consumer(dispatch);
+  private static void adapt(MessageDispatch dispatch, Subscription consumer) throws IOException {
     if (consumer == null || consumer.isBrowser()) {
       return;
     }
@@ -63,8 +57,8 @@ public final class OriginalIds extends BrokerFilter {
     }
   }
 
-  private Subscription consumer(MessageDispatch dispatch) {
-    RegionBroker regions = (RegionBroker) getBrokerService().getRegionBroker();
+  private static Subscription consumer(BrokerService broker, MessageDispatch dispatch) {
+    RegionBroker regions = (RegionBroker) broker.getRegionBroker();
     AbstractRegion region =
         (AbstractRegion)
             (dispatch.getMessage().getDestination().isQueue()

@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.BaseDestination;
@@ -30,13 +29,13 @@ import org.apache.activemq.util.ByteSequence;
 
 /**
  * Gives each copy of a message a dead letter of its own, and keeps the original if the strategy
- * wants one that the broker does not send. It sits below the plug-ins, which may discard on
+ * wants one that the broker does not send. It runs below the plug-ins, which may discard on
  * purpose.
  *
  * <p>A strategy's audit drops every id that it has seen, and all brokers of a JVM share the default
  * strategy. So the audit stays on, and is shown a stand-in whose id is unique to the copy.
  */
-public final class DeadLetterAddresses extends BrokerFilter {
+public final class DeadLetterAddresses {
 
   /**
    * The context of a dead letter's send. The broker shares its own among threads that change it.
@@ -86,19 +85,19 @@ public final class DeadLetterAddresses extends BrokerFilter {
   private static final ThreadLocal<Attempt> CURRENT = new ThreadLocal<>();
   private static final ThreadLocal<Transaction> SENDING = new ThreadLocal<>();
 
+  private final Broker next;
   private final StoreAccess store;
 
   public DeadLetterAddresses(Broker next, StoreAccess store) {
-    super(next);
+    this.next = next;
     this.store = store;
   }
 
   /**
    * A message that arrives expired is not sent until its transaction commits, nor is its letter.
    */
-  @Override
-  public void messageExpired(
-      ConnectionContext context, MessageReference message, Subscription consumer) {
+  public void expire(
+      ConnectionContext context, MessageReference message, Subscription consumer, Runnable expiry) {
     Transaction transaction = context == null ? null : context.getTransaction();
     boolean arrives =
         transaction != null
@@ -109,18 +108,17 @@ public final class DeadLetterAddresses extends BrokerFilter {
             && !transaction.isCommitted();
     SENDING.set(arrives ? transaction : null);
     try {
-      super.messageExpired(context, message, consumer);
+      expiry.run();
     } finally {
       SENDING.set(null);
     }
   }
 
-  @Override
   public boolean sendToDeadLetterQueue(
       ConnectionContext context, MessageReference message, Subscription consumer, Throwable cause) {
     DeadLetterSends sends = DeadLetterSends.current().orElse(null);
     if (sends == null || !(message.getRegionDestination() instanceof BaseDestination source)) {
-      return super.sendToDeadLetterQueue(context, message, consumer, cause);
+      return next.sendToDeadLetterQueue(context, message, consumer, cause);
     }
     Message original = message.getMessage();
     Origin origin = Origin.of(source.getActiveMQDestination(), consumer);
@@ -144,7 +142,7 @@ public final class DeadLetterAddresses extends BrokerFilter {
     CURRENT.set(new Attempt(original, origin, standIn, auditId, isRepeatable, transaction));
     try {
       // The broker's shared context bypasses all filters once an inactive destination was removed.
-      return super.sendToDeadLetterQueue(source.createConnectionContext(), standIn, consumer, cause)
+      return next.sendToDeadLetterQueue(source.createConnectionContext(), standIn, consumer, cause)
           || (sends.isOpen() && sendAfterAll(source, consumer, cause));
     } catch (Exception e) {
       sends.ended(e);
@@ -209,18 +207,17 @@ public final class DeadLetterAddresses extends BrokerFilter {
     }
   }
 
-  @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
     Attempt attempt = CURRENT.get();
     if (attempt == null || !attempt.auditId().equals(message.getMessageId())) {
-      super.send(producer, message);
+      next.send(producer, message);
     } else if (address(message, attempt)) {
       producer.setConnectionContext(
           new Context(
               producer.getConnectionContext(),
               DeadLetterSends.current().orElseThrow(),
               message.getDestination().isQueue() ? attempt.transaction() : null));
-      super.send(producer, message);
+      next.send(producer, message);
     }
   }
 

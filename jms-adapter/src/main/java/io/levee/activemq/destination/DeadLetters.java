@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
@@ -33,29 +32,27 @@ import org.slf4j.Logger;
 
 /**
  * Replaces a message that the broker gives up by its dead letter, in one commit that it shares with
- * the destination's other {@link DroppedMessages}. It sits above the plug-ins, which may send
+ * the destination's other {@link DroppedMessages}. It runs above the plug-ins, which may send
  * something else instead, or nothing.
  */
-public final class DeadLetters extends BrokerFilter {
+public final class DeadLetters {
 
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
-  private final RefusedDeadLetters refused = new RefusedDeadLetters(this);
+  private final Broker next;
+  private final RefusedDeadLetters refused;
 
   public DeadLetters(Broker next) {
-    super(next);
+    this.next = next;
+    refused = new RefusedDeadLetters(next);
   }
 
-  @Override
-  public void start() throws Exception {
-    super.start();
-    getScheduler().executePeriodically(refused, RefusedDeadLetters.PERIOD_MILLIS);
+  public void start() {
+    next.getScheduler().executePeriodically(refused, RefusedDeadLetters.PERIOD_MILLIS);
   }
 
-  @Override
-  public void stop() throws Exception {
+  public void stop() {
     refused.stop();
-    super.stop();
   }
 
   /** Whether the broker gives up a copy that a queue or a durable subscription has held. */
@@ -66,10 +63,9 @@ public final class DeadLetters extends BrokerFilter {
             : consumer instanceof DurableTopicSubscription);
   }
 
-  @Override
-  public boolean sendToDeadLetterQueue(
+  public boolean replace(
       ConnectionContext context, MessageReference message, Subscription consumer, Throwable cause) {
-    BooleanSupplier send = () -> super.sendToDeadLetterQueue(context, message, consumer, cause);
+    BooleanSupplier send = () -> next.sendToDeadLetterQueue(context, message, consumer, cause);
     if (message.isDropped() && message.getRegionDestination() instanceof BudgetedQueue) {
       return false; // it has met its fate while a consumer still had it
     }
@@ -151,18 +147,17 @@ public final class DeadLetters extends BrokerFilter {
   private boolean onlyForwards(Topic topic) {
     ActiveMQDestination name = topic.getActiveMQDestination();
     return topic.getDurableTopicSubs().isEmpty()
-        && getDestinationMap(name).get(name) instanceof DestinationFilter filter
+        && next.getDestinationMap(name).get(name) instanceof DestinationFilter filter
         && filter.getAdaptor(VirtualTopicInterceptor.class) != null;
   }
 
-  @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
     if (!DeadLetterSends.isUnderWay()) {
-      super.send(producer, message);
+      next.send(producer, message);
       return;
     }
     try (InternalSend send = InternalSend.begin()) {
-      super.send(send.follow(producer), message);
+      next.send(send.follow(producer), message);
     }
   }
 }

@@ -1,8 +1,6 @@
 package io.levee.activemq.destination;
 
-import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
-import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.BaseDestination;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.RegionBroker;
@@ -10,7 +8,6 @@ import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.TopicRegion;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
-import org.apache.activemq.command.ConsumerInfo;
 
 /**
  * Enlarges the duplicate audit of durable subscriptions with priorities, unless their policy sets
@@ -18,35 +15,25 @@ import org.apache.activemq.command.ConsumerInfo;
  * audit drops the second. ActiveMQ's tracks 64 producers, which one page can exceed. Other
  * subscriptions keep that size, because a full audit of this one takes about 800 KB.
  */
-public final class DurableAuditSize extends BrokerFilter {
+public final class DurableAuditSize {
 
   private static final int PRODUCERS = 1024;
 
-  public DurableAuditSize(Broker next) {
-    super(next);
-  }
+  private DurableAuditSize() {}
 
   /** Stored subscriptions cache messages before their subscribers connect. */
-  @Override
-  public void start() throws Exception {
-    super.start();
-    if (getBrokerService().getRegionBroker() instanceof RegionBroker regions
+  public static void enlargeStored(BrokerService broker) {
+    if (broker.getRegionBroker() instanceof RegionBroker regions
         && regions.getTopicRegion() instanceof TopicRegion topics) {
-      topics.getDurableSubscriptions().values().forEach(this::enlarge);
+      topics.getDurableSubscriptions().values().forEach(each -> enlarge(broker, each));
     }
   }
 
-  @Override
-  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    Subscription added = super.addConsumer(context, info);
-    if (added instanceof DurableTopicSubscription durable) {
-      enlarge(durable);
+  public static void enlarge(BrokerService broker, Subscription added) {
+    if (!(added instanceof DurableTopicSubscription subscription)) {
+      return;
     }
-    return added;
-  }
-
-  private void enlarge(DurableTopicSubscription subscription) {
-    PolicyMap policies = getBrokerService().getDestinationPolicy();
+    PolicyMap policies = broker.getDestinationPolicy();
     PolicyEntry policy =
         policies == null ? null : policies.getEntryFor(subscription.getActiveMQDestination());
     // A policy does not tell its default from the same value set explicitly.

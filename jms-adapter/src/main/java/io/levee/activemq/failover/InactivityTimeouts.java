@@ -9,12 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.broker.TransportConnector;
-import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.WireFormatInfo;
 import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.openwire.OpenWireFormatFactory;
@@ -35,7 +33,7 @@ import org.apache.activemq.util.URISupport;
  * default back. A connection thread that waits for flow control or an fsync is safe, because
  * another thread sends the keep-alives.
  */
-public final class InactivityTimeouts extends BrokerFilter {
+public final class InactivityTimeouts {
 
   private static final OpenWireFormatFactory STOCK = new OpenWireFormatFactory();
 
@@ -57,21 +55,18 @@ public final class InactivityTimeouts extends BrokerFilter {
   private volatile boolean replicated;
 
   /** {@code announced} is read at the start, and is empty without replication. */
-  public InactivityTimeouts(Broker next, Supplier<Optional<Duration>> announced) {
-    super(next);
+  public InactivityTimeouts(Supplier<Optional<Duration>> announced) {
     this.announced = announced;
   }
 
   /** The broker starts its connectors after this, so none has accepted a client yet. */
-  @Override
-  public void start() throws Exception {
-    next.start();
+  public void start(BrokerService broker) throws Exception {
     Optional<Duration> timeout = announced.get();
     replicated = timeout.isPresent();
     if (!replicated) {
       return;
     }
-    for (TransportConnector connector : getBrokerService().getTransportConnectors()) {
+    for (TransportConnector connector : broker.getTransportConnectors()) {
       // The election has bound the port. Binding it here could outlast a stop during the start.
       if (OPENWIRE.matcher(String.valueOf(connector.getUri())).matches()
           && PrivateMembers.boundServer(connector) instanceof TcpTransportServer server) {
@@ -89,8 +84,7 @@ public final class InactivityTimeouts extends BrokerFilter {
   }
 
   /** A connector that was restarted or added later has no hook, but its clients may pause too. */
-  @Override
-  public void addConnection(ConnectionContext context, ConnectionInfo info) throws Exception {
+  public void connecting(ConnectionContext context) throws Exception {
     if (replicated
         && context.getConnection() instanceof TransportConnection connection
         && connection.getConnector() instanceof TransportConnector connector
@@ -100,7 +94,6 @@ public final class InactivityTimeouts extends BrokerFilter {
         && options(server).stream().noneMatch(MONITOR_OPTION.asMatchPredicate())) {
       restoreOwnCheck(connection.getTransport());
     }
-    next.addConnection(context, info);
   }
 
   /** The monitor's timer keeps the negotiated period, but skips each check that comes too early. */

@@ -1,7 +1,6 @@
 package io.levee.activemq.failover;
 
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.region.Subscription;
@@ -12,23 +11,23 @@ import org.apache.activemq.command.TransactionId;
 
 /**
  * Lists the steps for the consumers of a client that has reconnected. Other clients pass through.
- * It sits above the plug-ins, so that they never see a {@link DeliveryAlias}. A step only marks a
+ * They run above the plug-ins, so that they never see a {@link DeliveryAlias}. A step only marks a
  * transaction as refused; the filter below the plug-ins rolls it back.
  */
-public final class Reconnects extends BrokerFilter {
+public final class Reconnects {
 
-  final Clients clients;
+  private final Broker next;
+  private final Clients clients;
   private final StaleMessages stale;
   private final SilentConsumers silent;
 
   public Reconnects(Broker next, Clients clients) {
-    super(next);
+    this.next = next;
     this.clients = clients;
     stale = new StaleMessages(next);
     silent = new SilentConsumers(clients);
   }
 
-  @Override
   public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
     Client client = clients.reconnected(context);
     if (client == null || !Clients.getsRedeliveries(info)) {
@@ -46,7 +45,6 @@ public final class Reconnects extends BrokerFilter {
     }
   }
 
-  @Override
   public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
     ReconnectedConsumer consumer = clients.consumer(info.getConsumerId());
     if (consumer == null) {
@@ -61,16 +59,13 @@ public final class Reconnects extends BrokerFilter {
     }
   }
 
-  @Override
-  public void preProcessDispatch(MessageDispatch dispatch) {
-    next.preProcessDispatch(dispatch);
+  public void applyAlias(MessageDispatch dispatch) {
     ReconnectedConsumer consumer = clients.consumer(dispatch.getConsumerId());
     if (consumer != null && dispatch.getMessage() != null) {
       stale.applyAlias(consumer, dispatch);
     }
   }
 
-  @Override
   public void acknowledge(ConsumerBrokerExchange exchange, MessageAck ack) throws Exception {
     ReconnectedConsumer consumer = clients.consumer(ack.getConsumerId());
     if (consumer == null) {
@@ -81,7 +76,6 @@ public final class Reconnects extends BrokerFilter {
     stale.acknowledge(consumer, exchange, ack);
   }
 
-  @Override
   public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
     next.beginTransaction(context, id);
     TransactionPart branch = branch(context, id);
@@ -90,20 +84,8 @@ public final class Reconnects extends BrokerFilter {
     }
   }
 
-  @Override
-  public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    check(context, id);
-    return next.prepareTransaction(context, id);
-  }
-
-  @Override
-  public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
-      throws Exception {
-    check(context, id);
-    next.commitTransaction(context, id, onePhase);
-  }
-
-  private void check(ConnectionContext context, TransactionId id) {
+  /** Call before a prepare or a commit. */
+  public void check(ConnectionContext context, TransactionId id) {
     TransactionPart branch = branch(context, id);
     if (branch != null) {
       silent.check(context, branch);

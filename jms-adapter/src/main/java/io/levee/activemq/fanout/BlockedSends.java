@@ -3,6 +3,7 @@ package io.levee.activemq.fanout;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.limit.RefusalReports;
 import io.levee.activemq.limit.Refusals;
+import io.levee.activemq.limit.StoreQuotas;
 import io.levee.activemq.schema.MessageKey;
 import io.levee.leveldb.heap.HeapReserve;
 import io.levee.leveldb.heap.OomSafeFuture;
@@ -33,6 +34,7 @@ final class BlockedSends {
 
   private final Broker next;
   private final FanOuts fanOuts;
+  private final StoreQuotas quotas;
 
   /** AMQP producers and network bridges have many sends in flight, which must stay in order. */
   private final Map<ProducerId, CompletableFuture<Void>> lastOfProducer = new ConcurrentHashMap<>();
@@ -40,9 +42,10 @@ final class BlockedSends {
   /** A client that reconnects sends its blocked message again. */
   private final Map<MessageKey, CompletableFuture<Void>> byMessage = new ConcurrentHashMap<>();
 
-  BlockedSends(Broker next, FanOuts fanOuts) {
+  BlockedSends(Broker next, FanOuts fanOuts, StoreQuotas quotas) {
     this.next = next;
     this.fanOuts = fanOuts;
+    this.quotas = quotas;
   }
 
   void send(ProducerBrokerExchange producer, Message message) throws Exception {
@@ -133,7 +136,9 @@ final class BlockedSends {
       }
       // Either may disconnect the client instead.
       if (cause instanceof ResourceAllocationException e && Refusals.find(e).isEmpty()) {
-        RefusalReports.reportLimit(context, e);
+        if (quotas.isInstalled()) {
+          RefusalReports.reportLimit(context, e);
+        }
       } else if (cause instanceof Exception e) {
         RefusalReports.reportIfDeferred(context, message, e);
       }

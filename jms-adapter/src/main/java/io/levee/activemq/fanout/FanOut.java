@@ -1,5 +1,6 @@
 package io.levee.activemq.fanout;
 
+import io.levee.activemq.access.Sender;
 import io.levee.activemq.host.ReplyInterceptor;
 import io.levee.activemq.limit.DerivedContext;
 import io.levee.activemq.limit.DestinationSettings;
@@ -82,7 +83,7 @@ final class FanOut {
    */
   boolean send(Broker next, ProducerBrokerExchange producer, Message original) throws Exception {
     try {
-      if (stage(next, producer, original)) {
+      if (stage(next::send, producer, original)) {
         transaction.commit(true);
       }
       return !full;
@@ -92,7 +93,7 @@ final class FanOut {
   }
 
   /** As {@link #send}, but leaves the commit or the rollback to the caller. */
-  boolean stage(Broker next, ProducerBrokerExchange producer, Message original) throws Exception {
+  boolean stage(Sender next, ProducerBrokerExchange producer, Message original) throws Exception {
     persistent = original.isPersistent();
     Message message = original.copy();
     message.setTransactionId(transaction.getTransactionId());
@@ -203,13 +204,10 @@ final class FanOut {
               Map.of(fanOut.transaction().getTransactionId(), fanOut.transaction())));
     }
 
-    /** A context that is not in the transaction, if {@code context} is that of a fan-out. */
-    static ConnectionContext outside(ConnectionContext context) {
-      if (!(context instanceof FanOutContext inside)) {
-        return context;
-      }
-      ConnectionContext outside = inside.original().copy();
-      outside.setConnectionState(inside.getConnectionState());
+    /** A context that is not in the transaction. */
+    ConnectionContext outside() {
+      ConnectionContext outside = original().copy();
+      outside.setConnectionState(getConnectionState());
       outside.setTransaction(null);
       return outside;
     }

@@ -2,6 +2,7 @@ package io.levee.activemq.fanout;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.access.Sender;
 import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
@@ -28,7 +29,7 @@ final class JobSender extends BrokerFilter {
   private final FanOuts fanOuts;
 
   private JobSender(Broker next, FanOuts fanOuts) {
-    super(new UntransactedEvents(next));
+    super(next);
     this.fanOuts = fanOuts;
   }
 
@@ -106,7 +107,10 @@ final class JobSender extends BrokerFilter {
     FanOutTransaction transaction = fanOut.transaction();
     try {
       job.sendIn(transaction.getTransactionId());
-      Broker route = job.isRedelivery() ? new RedeliveryJobs.Route(getNext()) : getNext();
+      Sender route =
+          job.isRedelivery()
+              ? (from, due) -> RedeliveryJobs.sendPastVirtualDestinations(next, from, due)
+              : next::send;
       if (fanOut.stage(route, producer, message)) {
         job.batch().put(transaction);
       }

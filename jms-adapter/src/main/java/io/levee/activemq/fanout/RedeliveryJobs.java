@@ -3,14 +3,15 @@ package io.levee.activemq.fanout;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.StoreAccess;
+import io.levee.activemq.destination.DeadLetterAddresses;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.scheduler.NewJob;
-import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
+import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
@@ -21,7 +22,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
@@ -41,29 +42,33 @@ import org.slf4j.Logger;
  * It replaces the message in one commit, which may use the disk reserve, and its message returns
  * only to the queue or the durable subscription that failed.
  */
-public final class RedeliveryJobs extends BrokerFilter {
+public final class RedeliveryJobs {
 
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
+  private final ScheduledSends scheduled;
+  private final DeadLetterAddresses letters;
+  private final BrokerService broker;
   private final StoreAccess store;
-  private final boolean ownsJobs;
 
-  public RedeliveryJobs(Broker next, StoreAccess store) {
-    super(next);
+  public RedeliveryJobs(
+      ScheduledSends scheduled,
+      DeadLetterAddresses letters,
+      BrokerService broker,
+      StoreAccess store) {
+    this.scheduled = scheduled;
+    this.letters = letters;
+    this.broker = broker;
     this.store = store;
-    this.ownsJobs =
-        getBrokerService().getJobSchedulerStore() instanceof StoredJobSchedulers own
-            && own.isIn(store);
   }
 
-  @Override
-  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    MessageReference failed = ownsJobs ? DeadLetterSends.original().orElse(null) : null;
-    if (failed == null
-        || !message.getMessageId().equals(failed.getMessageId())
-        || !JobBatch.isScheduled(message)) {
-      super.send(producer, message);
-      return;
+  /**
+   * Returns false, and does nothing, unless the scheduled {@code message} replaces a failed one.
+   */
+  public boolean schedule(ProducerBrokerExchange producer, Message message) throws Exception {
+    MessageReference failed = scheduled.ownsJobs() ? DeadLetterSends.original().orElse(null) : null;
+    if (failed == null || !message.getMessageId().equals(failed.getMessageId())) {
+      return false;
     }
     Subscription consumer = DeadLetterSends.subscription().orElse(null);
     if (failed.getRegionDestination() instanceof Destination source
@@ -71,7 +76,7 @@ public final class RedeliveryJobs extends BrokerFilter {
       address(message, source, consumer);
     }
     try {
-      for (NewJob job : JobBatch.collectRedeliveries(() -> super.send(producer, message))) {
+      for (NewJob job : JobBatch.collectRedeliveries(() -> scheduled.send(producer, message))) {
         replaceBy(job);
       }
     } catch (IOException e) {
@@ -86,11 +91,12 @@ public final class RedeliveryJobs extends BrokerFilter {
           "Cannot schedule the redelivery of {}, so the dead-letter strategy gets it: {}",
           failed.getMessageId(),
           e.getMessage());
-      super.sendToDeadLetterQueue(producer.getConnectionContext(), failed, consumer, e);
+      letters.sendToDeadLetterQueue(producer.getConnectionContext(), failed, consumer, e);
     } finally {
       // The broker caches the usage, which it has just been given as 0.
-      var _ = getBrokerService().getSystemUsage().getJobSchedulerUsage().isFull();
+      var _ = broker.getSystemUsage().getJobSchedulerUsage().isFull();
     }
+    return true;
   }
 
   private static void address(Message message, Destination source, Subscription consumer)
@@ -124,37 +130,30 @@ public final class RedeliveryJobs extends BrokerFilter {
   }
 
   /** Sends the message of such a job past the virtual destinations, which have forwarded it. */
-  static final class Route extends BrokerFilter {
-
-    Route(Broker next) {
-      super(next);
+  static void sendPastVirtualDestinations(
+      Broker next, ProducerBrokerExchange producer, Message message) throws Exception {
+    ActiveMQDestination name = message.getDestination();
+    ConnectionContext context = producer.getConnectionContext();
+    Destination target = context.getBroker().addDestination(context, name, false);
+    while (FanOuts.forwards(target)) {
+      target = ((DestinationFilter) target).getNext();
     }
-
-    @Override
-    public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-      ActiveMQDestination name = message.getDestination();
-      ConnectionContext context = producer.getConnectionContext();
-      Destination target = context.getBroker().addDestination(context, name, false);
-      while (FanOutFilter.forwards(target)) {
-        target = ((DestinationFilter) target).getNext();
-      }
-      Optional<Bytes> recipient = MessageCopies.recipient(message);
-      if (recipient.isPresent() && !hasSubscription(target, recipient.get())) {
-        LOG.warn(
-            "Dropped the redelivery of message {}: its subscription {} no longer exists",
-            message.getMessageId(),
-            JmsSubscriptions.readable(recipient.get()));
-        return;
-      }
-      producer.setMutable(false); // so the broker does not look the destination up
-      producer.setRegion(((RegionBroker) getAdaptor(RegionBroker.class)).getRegion(name));
-      producer.setRegionDestination(target);
-      super.send(producer, message);
+    Optional<Bytes> recipient = MessageCopies.recipient(message);
+    if (recipient.isPresent() && !hasSubscription(target, recipient.get())) {
+      LOG.warn(
+          "Dropped the redelivery of message {}: its subscription {} no longer exists",
+          message.getMessageId(),
+          JmsSubscriptions.readable(recipient.get()));
+      return;
     }
+    producer.setMutable(false); // so the broker does not look the destination up
+    producer.setRegion(((RegionBroker) next.getAdaptor(RegionBroker.class)).getRegion(name));
+    producer.setRegionDestination(target);
+    next.send(producer, message);
+  }
 
-    private static boolean hasSubscription(Destination topic, Bytes name) throws IOException {
-      return Arrays.stream(((TopicMessageStore) topic.getMessageStore()).getAllSubscriptions())
-          .anyMatch(each -> JmsSubscriptions.name(each).equals(name));
-    }
+  private static boolean hasSubscription(Destination topic, Bytes name) throws IOException {
+    return Arrays.stream(((TopicMessageStore) topic.getMessageStore()).getAllSubscriptions())
+        .anyMatch(each -> JmsSubscriptions.name(each).equals(name));
   }
 }

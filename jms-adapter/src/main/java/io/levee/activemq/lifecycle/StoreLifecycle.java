@@ -121,14 +121,9 @@ public final class StoreLifecycle {
     }
   }
 
-  /**
-   * Adds the filter that retires a migration's source, unless the store has opened without one. The
-   * broker can build its chain before the start, and mKahaDB makes it do so during the copy.
-   */
-  public Broker guardMigration(Broker next) {
-    return handle.current().isPresent() && migration == null
-        ? next
-        : new FirstCommit(next, () -> migration);
+  /** The rule that retires a migration's source. The broker can build its chain before the copy. */
+  public FirstCommit firstCommit(Broker broker) {
+    return new FirstCommit(broker, () -> migration);
   }
 
   /** Uses the open store of a cluster's leader. {@code failures} hears of lasting failures. */

@@ -2,13 +2,12 @@ package io.levee.activemq.limit;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.access.Request;
 import io.levee.store.StoreException;
 import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
@@ -29,34 +28,35 @@ import org.slf4j.Logger;
  * <p>The broker treats an {@link IOException} from an asynchronous command as a broken transport
  * and drops the connection. A {@code failover:} client would then resend the command for ever.
  */
-public final class RefusalReports extends BrokerFilter {
+public final class RefusalReports {
 
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
   private static final ThreadLocal<Boolean> SENDING = ThreadLocal.withInitial(() -> false);
 
-  private final BooleanSupplier hasQuotas;
+  private final Broker broker;
+  private final StoreQuotas quotas;
 
   /**
    * With store quotas, a send that flow control fails is an everyday event, and is treated like a
    * refusal by the store. The broker alone would keep it in the producer's window, and confirm it
    * to an MQTT client.
    */
-  public RefusalReports(Broker next, BooleanSupplier hasQuotas) {
-    super(next);
-    this.hasQuotas = hasQuotas;
+  public RefusalReports(Broker broker, StoreQuotas quotas) {
+    this.broker = broker;
+    this.quotas = quotas;
   }
 
-  @Override
-  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+  public void send(ProducerBrokerExchange producer, Message message, Request send)
+      throws Exception {
     boolean nested = SENDING.get();
     SENDING.set(true);
     try {
-      super.send(producer, message);
+      send.run();
     } catch (Exception e) {
       if (Refusals.find(e).isPresent()) {
         releaseWindow(producer, message);
         disconnectIfMqtt(producer.getConnectionContext(), e);
-      } else if (e instanceof ResourceAllocationException && hasQuotas.getAsBoolean()) {
+      } else if (e instanceof ResourceAllocationException && quotas.isInstalled()) {
         releaseWindow(producer, message);
         reportLimit(producer.getConnectionContext(), e);
       }
@@ -75,11 +75,9 @@ public final class RefusalReports extends BrokerFilter {
     }
   }
 
-  /** Call before the reply to a send that flow control has failed, also outside the chain. */
+  /** Call before the reply to a send that flow control has failed, if the broker has quotas. */
   public static void reportLimit(ConnectionContext context, Exception failure) {
-    if (Protocols.isMqtt(context)
-        && context.getBroker().getAdaptor(RefusalReports.class) instanceof RefusalReports filter
-        && filter.hasQuotas.getAsBoolean()) {
+    if (Protocols.isMqtt(context)) {
       disconnect(context, failure);
     }
   }
@@ -146,10 +144,10 @@ public final class RefusalReports extends BrokerFilter {
     return false;
   }
 
-  @Override
-  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack, Request request)
+      throws Exception {
     try {
-      super.acknowledge(consumer, ack);
+      request.run();
     } catch (Exception e) {
       throw failed(consumer.getConnectionContext(), ack, ack.getTransactionId(), e);
     }
@@ -185,8 +183,8 @@ public final class RefusalReports extends BrokerFilter {
         && (id.isXATransaction()
             || refusal.isPresent()
             || failure instanceof IOException
-            || getBrokerService().isRollbackOnlyOnAsyncException())) {
-      BrokerTransactions.find(this, context, id).ifPresent(open -> open.setRollbackOnly(failure));
+            || broker.getBrokerService().isRollbackOnlyOnAsyncException())) {
+      BrokerTransactions.find(broker, context, id).ifPresent(open -> open.setRollbackOnly(failure));
     }
     return refusal.orElse(failure);
   }

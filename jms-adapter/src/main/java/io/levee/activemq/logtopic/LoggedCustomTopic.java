@@ -4,7 +4,6 @@ import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
 import java.util.ArrayList;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
@@ -146,51 +145,30 @@ final class LoggedCustomTopic extends DestinationFilter {
   }
 
   /**
-   * Removes the old durable subscription from a {@link LoggedCustomTopic} when its topic or
-   * selector changes. ActiveMQ skips topics behind a destination filter.
+   * Adds a consumer through {@code next}. If its topic or selector has changed, this removes the
+   * old subscription from such topics, because ActiveMQ skips topics behind a destination filter.
    */
-  static final class MovedSubscriptions extends BrokerFilter {
-
-    MovedSubscriptions(Broker next) {
-      super(next);
-    }
-
-    @Override
-    @SuppressWarnings("ReferenceEquality") // a replaced subscription is another object
-    public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-      if (!info.isDurable()) {
-        return super.addConsumer(context, info);
-      }
-      SubscriptionKey key = new SubscriptionKey(context.getClientId(), info.getSubscriptionName());
-      DurableTopicSubscription before = topics().getDurableSubscription(key);
-      ActiveMQDestination left = before == null ? null : before.getConsumerInfo().getDestination();
-      Subscription now = super.addConsumer(context, info);
-      if (before != null && now != before) {
-        end(context, before, left, now);
-      }
+  @SuppressWarnings("ReferenceEquality") // a replaced subscription is another object
+  static Subscription addDurableConsumer(Broker next, ConnectionContext context, ConsumerInfo info)
+      throws Exception {
+    SubscriptionKey key = new SubscriptionKey(context.getClientId(), info.getSubscriptionName());
+    RegionBroker regions = (RegionBroker) next.getAdaptor(RegionBroker.class);
+    DurableTopicSubscription before =
+        ((TopicRegion) regions.getTopicRegion()).getDurableSubscription(key);
+    ActiveMQDestination left = before == null ? null : before.getConsumerInfo().getDestination();
+    Subscription now = next.addConsumer(context, info);
+    if (before == null || now == before) {
       return now;
     }
-
-    private TopicRegion topics() {
-      RegionBroker regions = (RegionBroker) getAdaptor(RegionBroker.class);
-      return (TopicRegion) regions.getTopicRegion();
-    }
-
-    private void end(
-        ConnectionContext context,
-        DurableTopicSubscription before,
-        ActiveMQDestination left,
-        Subscription now)
-        throws Exception {
-      for (Destination topic : getDestinations(left)) {
-        if (topic instanceof DestinationFilter hidden
-            && hidden.getAdaptor(LoggedCustomTopic.class) != null) {
-          hidden.<Topic>getAdaptor(Topic.class).deactivate(context, before, new ArrayList<>());
-          if (!now.matches(topic.getActiveMQDestination())) {
-            hidden.deleteSubscription(context, before.getSubscriptionKey());
-          }
+    for (Destination topic : next.getDestinations(left)) {
+      if (topic instanceof DestinationFilter hidden
+          && hidden.getAdaptor(LoggedCustomTopic.class) != null) {
+        hidden.<Topic>getAdaptor(Topic.class).deactivate(context, before, new ArrayList<>());
+        if (!now.matches(topic.getActiveMQDestination())) {
+          hidden.deleteSubscription(context, before.getSubscriptionKey());
         }
       }
     }
+    return now;
   }
 }

@@ -2,7 +2,6 @@ package io.levee.activemq.logtopic;
 
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.host.GuardedTopic;
-import io.levee.activemq.logtopic.LoggedCustomTopic.MovedSubscriptions;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -49,23 +48,19 @@ public final class ReplayBroker extends BrokerFilter {
   private final ReplayingConsumers consumers;
   private final LoggedTopicInstaller topics;
 
-  private ReplayBroker(Broker next, StoredTopicLog log, long reconnectMillis) {
+  /**
+   * Keeps topics of {@code next}, which has not been started, in {@code log}.
+   *
+   * @param reconnectMillis how long a consumer that lost its connection may take to come back and
+   *     go on where it was
+   */
+  public ReplayBroker(Broker next, StoredTopicLog log, long reconnectMillis) {
     super(next);
     this.log = log;
     consumers = new ReplayingConsumers(reconnectMillis);
     regions = (RegionBroker) next.getAdaptor(RegionBroker.class);
     topics = new LoggedTopicInstaller(regions, log, consumers);
     topics.install();
-  }
-
-  /**
-   * Keeps topics of {@code broker}, which has not been started, in {@code log}.
-   *
-   * @param reconnectMillis how long a consumer that lost its connection may take to come back and
-   *     go on where it was
-   */
-  public static Broker install(Broker broker, StoredTopicLog log, long reconnectMillis) {
-    return new ReplayBroker(new MovedSubscriptions(broker), log, reconnectMillis);
   }
 
   @Override
@@ -107,7 +102,9 @@ public final class ReplayBroker extends BrokerFilter {
   public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
     Optional<ReplayRequest> request = ReplayRequest.of(info);
     if (request.isEmpty()) {
-      return super.addConsumer(context, info);
+      return info.isDurable()
+          ? LoggedCustomTopic.addDurableConsumer(next, context, info)
+          : next.addConsumer(context, info);
     }
     requireReplayable(info);
     ConsumerInfo rest = info.copy(); // the client may hold the other one, and ask with it again

@@ -2,6 +2,7 @@ package io.levee.activemq.migration;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.destination.BrokerStores;
+import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.NoLocalNote;
@@ -9,10 +10,7 @@ import io.levee.store.Bytes;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.Supplier;
-import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
-import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.TopicRegion;
@@ -25,15 +23,9 @@ import org.apache.activemq.util.SubscriptionKey;
  * JDBC store does not keep that flag, and the broker deletes the backlog of a subscription whose
  * flag seems to have changed.
  */
-public final class UnknownNoLocal extends BrokerFilter {
+public final class UnknownNoLocal {
 
-  private final Supplier<Optional<BrokerStores>> stores;
-
-  /** {@code stores} supplies the open store, if there is one. */
-  public UnknownNoLocal(Broker next, Supplier<Optional<BrokerStores>> stores) {
-    super(next);
-    this.stores = stores;
-  }
+  private UnknownNoLocal() {}
 
   /** Notes that the flag of {@code subscription} is unknown. */
   static void note(StoreTransaction transaction, SubscriptionInfo subscription) {
@@ -43,16 +35,15 @@ public final class UnknownNoLocal extends BrokerFilter {
         NoLocalNote.UNKNOWN.value());
   }
 
-  @Override
-  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    Optional<BrokerStores> open = info.isDurable() ? stores.get() : Optional.empty();
-    if (open.isPresent()) {
-      learn(open.get().gate(), context.getClientId(), info);
+  /** Call before the broker adds a durable consumer. */
+  public static void learn(
+      BrokerService broker, StoreHandle handle, String clientId, ConsumerInfo info)
+      throws IOException {
+    StoreGate gate = handle.current().map(BrokerStores::gate).orElse(null);
+    if (gate == null) {
+      return;
     }
-    return super.addConsumer(context, info);
-  }
 
-  private void learn(StoreGate gate, String clientId, ConsumerInfo info) throws IOException {
     Bytes name = JmsSubscriptions.name(clientId, info.getSubscriptionName());
     Optional<NoLocalNote> note = gate.call(store -> NoLocalNote.find(store, name));
     if (note.isEmpty()) {
@@ -60,7 +51,7 @@ public final class UnknownNoLocal extends BrokerFilter {
     }
     boolean unknown = note.get() == NoLocalNote.UNKNOWN;
     Optional<Subscription> recovered =
-        recovered(new SubscriptionKey(clientId, info.getSubscriptionName()));
+        recovered(broker, new SubscriptionKey(clientId, info.getSubscriptionName()));
     if (unknown && info.isNoLocal()) {
       gate.run(store -> NoLocalNote.SET.write(store, name));
       recovered.ifPresent(subscription -> subscription.getConsumerInfo().setNoLocal(true));
@@ -70,9 +61,9 @@ public final class UnknownNoLocal extends BrokerFilter {
     }
   }
 
-  private Optional<Subscription> recovered(SubscriptionKey key) {
-    return getBrokerService().getRegionBroker() instanceof RegionBroker broker
-            && broker.getTopicRegion() instanceof TopicRegion topics
+  private static Optional<Subscription> recovered(BrokerService broker, SubscriptionKey key) {
+    return broker.getRegionBroker() instanceof RegionBroker regions
+            && regions.getTopicRegion() instanceof TopicRegion topics
         ? Optional.ofNullable(topics.getDurableSubscriptions().get(key))
         : Optional.empty();
   }

@@ -1,5 +1,6 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.access.Request;
 import io.levee.activemq.schema.StoredJob;
 import io.levee.store.MessageIdentity;
 import java.io.IOException;
@@ -11,11 +12,6 @@ import org.apache.activemq.command.Message;
 
 /** Takes the jobs of one send from the scheduler, so that the caller can commit them. */
 public final class JobBatch {
-
-  /** A send that schedules jobs on the calling thread. */
-  public interface Send {
-    void run() throws Exception;
-  }
 
   /** Ends the id of a job that replaces a failed message. No client can choose how an id ends. */
   private static final String REDELIVERY = ":redelivery";
@@ -38,16 +34,16 @@ public final class JobBatch {
   }
 
   /** Returns the jobs of {@code send}, one for each part of a composite name. None is stored. */
-  public static List<NewJob> collect(Send send) throws Exception {
+  public static List<NewJob> collect(Request send) throws Exception {
     return new JobBatch(false).run(send);
   }
 
   /** The same for jobs that replace a failed message. No limit holds them or their messages up. */
-  public static List<NewJob> collectRedeliveries(Send send) throws Exception {
+  public static List<NewJob> collectRedeliveries(Request send) throws Exception {
     return new JobBatch(true).run(send);
   }
 
-  private List<NewJob> run(Send send) throws Exception {
+  private List<NewJob> run(Request send) throws Exception {
     CURRENT.set(this);
     try {
       send.run();

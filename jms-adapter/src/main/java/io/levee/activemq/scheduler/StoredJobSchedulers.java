@@ -84,7 +84,7 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
   }
 
   /** Stops firing jobs. Those that fall due from now on are fired after the next start. */
-  void brokerStopping() {
+  public void brokerStopping() {
     List<StoredJobScheduler> all;
     synchronized (this) {
       all = List.copyOf(schedulers.values());

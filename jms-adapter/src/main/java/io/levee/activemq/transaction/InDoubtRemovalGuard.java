@@ -2,6 +2,7 @@ package io.levee.activemq.transaction;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.access.Request;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.store.BranchId;
@@ -16,10 +17,10 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TimerTask;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.RegionBroker;
@@ -40,11 +41,7 @@ import org.slf4j.Logger;
  *
  * <p>Under load some branch is always prepared, so a removal waits briefly for those that are.
  */
-public final class InDoubtRemovalGuard extends BrokerFilter {
-
-  interface Removal {
-    void run() throws Exception;
-  }
+public final class InDoubtRemovalGuard {
 
   /** A prepared branch that forbids a removal, and the start of the error. */
   private record Need(BranchInfo branch, String refusal) {}
@@ -62,37 +59,25 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
   private static final int MAX_ATTEMPTS = 5;
   private static final long POLL_MILLIS = 5;
 
+  private final RegionBroker regions;
   private final BranchAccess branches;
 
-  public InDoubtRemovalGuard(Broker next, BranchAccess branches) {
-    super(next);
+  public InDoubtRemovalGuard(Broker broker, BranchAccess branches) {
+    this.regions = (RegionBroker) broker.getAdaptor(RegionBroker.class);
     this.branches = branches;
   }
 
-  @Override
-  public void start() throws Exception {
-    OfflineSubscriptionSweep.install(regions(), this);
-    super.start();
+  /** Call before the broker loads its subscriptions. */
+  public void start() {
+    long period = regions.getBrokerService().getOfflineDurableSubscriberTaskSchedule();
+    PrivateMembers.replaceCleanup(topics(), new OfflineSubscriptionSweep(), period);
   }
 
-  private RegionBroker regions() {
-    return (RegionBroker) getAdaptor(RegionBroker.class);
+  private TopicRegion topics() {
+    return (TopicRegion) regions.getTopicRegion();
   }
 
-  @Override
-  public void removeDestination(
-      ConnectionContext context, ActiveMQDestination destination, long timeout) throws Exception {
-    remove(destination, () -> super.removeDestination(context, destination, timeout));
-  }
-
-  @Override
-  public void removeDestinationInfo(
-      ConnectionContext context, org.apache.activemq.command.DestinationInfo info)
-      throws Exception {
-    remove(info.getDestination(), () -> super.removeDestinationInfo(context, info));
-  }
-
-  private void remove(ActiveMQDestination destination, Removal removal) throws Exception {
+  public void removeDestination(ActiveMQDestination destination, Request removal) throws Exception {
     if (destination.isTemporary()) {
       removal.run();
       return;
@@ -111,7 +96,7 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
   }
 
   /** Holds back new prepares that use {@code name}, and runs {@code removal} if none is left. */
-  private void whenNotNeeded(Object name, Obstacle obstacle, Removal removal) throws Exception {
+  private void whenNotNeeded(Object name, Obstacle obstacle, Request removal) throws Exception {
     BranchId previous = null;
     for (int attempt = 1; ; attempt++) {
       Optional<Need> needing =
@@ -167,35 +152,26 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
     return System.currentTimeMillis() - branch.preparedAtMillis() > IN_DOUBT_AFTER.toMillis();
   }
 
-  @Override
-  public void removeSubscription(ConnectionContext context, RemoveSubscriptionInfo info)
-      throws Exception {
-    whenSubscriptionNotNeeded(
-        info.getClientId(),
-        info.getSubscriptionName(),
-        "removed",
-        () -> super.removeSubscription(context, info));
+  public void removeSubscription(RemoveSubscriptionInfo info, Request removal) throws Exception {
+    whenSubscriptionNotNeeded(info.getClientId(), info.getSubscriptionName(), "removed", removal);
   }
 
   /** To change a durable subscription, the broker first removes it. */
-  @Override
-  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    if (!info.isDurable() || !changesSubscription(context, info)) {
-      return super.addConsumer(context, info);
+  public Subscription addDurableConsumer(
+      ConnectionContext context, ConsumerInfo info, Callable<Subscription> add) throws Exception {
+    if (!changesSubscription(context, info)) {
+      return add.call();
     }
     AtomicReference<Subscription> added = new AtomicReference<>();
     whenSubscriptionNotNeeded(
-        context.getClientId(),
-        info.getSubscriptionName(),
-        "changed",
-        () -> added.set(super.addConsumer(context, info)));
+        context.getClientId(), info.getSubscriptionName(), "changed", () -> added.set(add.call()));
     return added.get();
   }
 
   private boolean changesSubscription(ConnectionContext context, ConsumerInfo wanted) {
-    TopicRegion topics = (TopicRegion) regions().getTopicRegion();
+
     Subscription existing =
-        topics.lookupSubscription(wanted.getSubscriptionName(), context.getClientId());
+        topics().lookupSubscription(wanted.getSubscriptionName(), context.getClientId());
     if (existing == null) {
       return false;
     }
@@ -205,8 +181,8 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
         || !current.getDestination().equals(wanted.getDestination());
   }
 
-  void whenSubscriptionNotNeeded(
-      String clientId, String subscription, String action, Removal removal) throws Exception {
+  private void whenSubscriptionNotNeeded(
+      String clientId, String subscription, String action, Request removal) throws Exception {
     Bytes name = JmsSubscriptions.name(clientId, subscription);
     Function<Destination, String> refusal =
         topic ->
@@ -234,30 +210,13 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
    * no filter. That task forgets a subscription before the store can refuse its removal, and never
    * tries again.
    */
-  private static final class OfflineSubscriptionSweep extends TimerTask {
+  private final class OfflineSubscriptionSweep extends TimerTask {
 
     private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
-    private final RegionBroker broker;
-    private final TopicRegion topics;
-    private final InDoubtRemovalGuard guard;
-
-    private OfflineSubscriptionSweep(RegionBroker broker, InDoubtRemovalGuard guard) {
-      this.broker = broker;
-      this.guard = guard;
-      topics = (TopicRegion) broker.getTopicRegion();
-    }
-
-    /** Call before the broker loads its subscriptions. */
-    static void install(RegionBroker broker, InDoubtRemovalGuard guard) {
-      OfflineSubscriptionSweep sweep = new OfflineSubscriptionSweep(broker, guard);
-      PrivateMembers.replaceCleanup(
-          sweep.topics, sweep, broker.getBrokerService().getOfflineDurableSubscriberTaskSchedule());
-    }
-
     @Override
     public void run() {
-      topics.getDurableSubscriptions().forEach(this::removeIfExpired);
+      topics().getDurableSubscriptions().forEach(this::removeIfExpired);
     }
 
     private void removeIfExpired(SubscriptionKey key, DurableTopicSubscription subscription) {
@@ -265,7 +224,7 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
         return;
       }
       try {
-        guard.whenSubscriptionNotNeeded(
+        whenSubscriptionNotNeeded(
             key.getClientId(),
             key.getSubscriptionName(),
             "removed",
@@ -282,7 +241,7 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
 
     private boolean isExpired(DurableTopicSubscription subscription) {
       long since = subscription.getOfflineTimestamp();
-      long timeout = broker.getBrokerService().getOfflineDurableSubscriberTimeout();
+      long timeout = regions.getBrokerService().getOfflineDurableSubscriberTimeout();
       return !subscription.isActive()
           && since != -1
           && System.currentTimeMillis() - since >= timeout;
@@ -293,9 +252,9 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
       info.setClientId(key.getClientId());
       info.setSubscriptionName(key.getSubscriptionName());
       ConnectionContext context = new ConnectionContext();
-      context.setBroker(broker);
+      context.setBroker(regions);
       context.setClientId(key.getClientId());
-      topics.removeSubscription(context, info);
+      topics().removeSubscription(context, info);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.activemq.transaction;
 
+import io.levee.activemq.access.Sender;
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.limit.DerivedContext;
@@ -15,7 +16,6 @@ import io.levee.store.StoreException.Code;
 import java.io.IOException;
 import java.util.List;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.command.Message;
@@ -25,12 +25,12 @@ import org.apache.activemq.transaction.Transaction;
 
 /**
  * Makes a scheduled message part of its transaction. The broker would create the job only after the
- * commit. This filter hides the transaction from the broker's scheduler, which then creates the job
+ * commit. This class hides the transaction from the broker's scheduler, which then creates the job
  * during the send, and adds that job to the {@link BrokerTransaction}.
  *
  * <p>It also checks the message's size, because it is too late to refuse it when it is due.
  */
-public final class ScheduledSends extends BrokerFilter {
+public final class ScheduledSends {
 
   /** The store that is open now, and its settings. */
   public interface Store extends StoreAccess {
@@ -41,39 +41,45 @@ public final class ScheduledSends extends BrokerFilter {
     TransactionLimits limits();
   }
 
+  private final Broker broker;
+  private final Sender next;
   private final Store store;
   private final StoredJobSchedulers schedulers; // null if the jobs are in another store
 
-  public ScheduledSends(Broker next, Store store) {
-    super(next);
+  public ScheduledSends(Broker broker, Store store, Sender next) {
+    this.broker = broker;
+    this.next = next;
     this.store = store;
     this.schedulers =
-        next.getBrokerService().getJobSchedulerStore() instanceof StoredJobSchedulers own
+        broker.getBrokerService().getJobSchedulerStore() instanceof StoredJobSchedulers own
                 && own.isIn(store)
             ? own
             : null;
   }
 
+  /** Whether the broker's jobs are in the same store as its messages. */
+  public boolean ownsJobs() {
+    return schedulers != null;
+  }
+
   /** Follows the recovered branches, whose jobs are unknown until they commit. */
-  @Override
   public void start() throws Exception {
-    next.start();
+
     if (schedulers != null) {
       ConnectionContext context = new ConnectionContext();
-      for (TransactionId id : next.getPreparedTransactions(context)) {
-        BrokerTransactions.find(next, context, id)
+      for (TransactionId id : broker.getPreparedTransactions(context)) {
+        BrokerTransactions.find(broker, context, id)
             .ifPresent(branch -> atEnd(branch, schedulers.branchRecovered()));
       }
     }
   }
 
-  @Override
+  /** Sends a message that {@link JobBatch#isScheduled}. */
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    boolean scheduled = JobBatch.isScheduled(message);
-    if (scheduled && message.isPersistent()) {
+    if (message.isPersistent()) {
       store.limits().requireSize(message);
     }
-    if (!scheduled || schedulers == null) {
+    if (schedulers == null) {
       next.send(producer, message);
       return;
     }
@@ -116,7 +122,7 @@ public final class ScheduledSends extends BrokerFilter {
   private void sendInTransaction(ProducerBrokerExchange producer, Message message)
       throws Exception {
     ConnectionContext context = producer.getConnectionContext();
-    Transaction transaction = BrokerTransactions.get(next, context, message.getTransactionId());
+    Transaction transaction = BrokerTransactions.get(broker, context, message.getTransactionId());
     ProducerBrokerExchange untransacted = producer.copy();
     untransacted.setConnectionContext(new UntransactedContext(context));
     List<NewJob> jobs = JobBatch.collect(() -> next.send(untransacted, message));
@@ -147,16 +153,9 @@ public final class ScheduledSends extends BrokerFilter {
   }
 
   /** A commit can fail after its write, and older brokers then skip the remaining callbacks. */
-  @Override
-  public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
-      throws Exception {
-    try {
-      next.commitTransaction(context, id, onePhase);
-    } catch (Exception e) {
-      if (schedulers != null) {
-        schedulers.rescan();
-      }
-      throw e;
+  public void commitFailed() {
+    if (schedulers != null) {
+      schedulers.rescan();
     }
   }
 

@@ -20,9 +20,11 @@ import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.broker.TransportConnector;
+import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.KeepAliveInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.transport.DefaultTransportListener;
@@ -204,7 +206,23 @@ final class InactivityTimeoutsTest {
   }
 
   private static BrokerPlugin timeouts(long millis) {
-    return next -> new InactivityTimeouts(next, () -> Optional.of(Duration.ofMillis(millis)));
+    InactivityTimeouts timeouts =
+        new InactivityTimeouts(() -> Optional.of(Duration.ofMillis(millis)));
+    return below ->
+        new BrokerFilter(below) {
+          @Override
+          public void start() throws Exception {
+            super.start();
+            timeouts.start(getBrokerService());
+          }
+
+          @Override
+          public void addConnection(ConnectionContext context, ConnectionInfo info)
+              throws Exception {
+            timeouts.connecting(context);
+            super.addConnection(context, info);
+          }
+        };
   }
 
   private void start(String scheme, String options, BrokerPlugin... plugins) throws Exception {

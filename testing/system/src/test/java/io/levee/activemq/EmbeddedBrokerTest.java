@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.TransactedClient.Kind;
-import io.levee.activemq.lifecycle.LeaderFence;
-import io.levee.activemq.scheduler.JobsAfterStart;
-import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
@@ -59,23 +56,6 @@ final class EmbeddedBrokerTest extends FaultCase {
       client.resource().commit(client.xid(), false);
     }
     assertThat(drain()).containsExactly("prepared");
-  }
-
-  @Test
-  void aSingleBrokerWithoutASchedulerHasNoFiltersForThose() throws Exception {
-    start();
-
-    assertThat(broker.getBroker().getAdaptor(LeaderFence.class)).isNull();
-    assertThat(broker.getBroker().getAdaptor(JobsAfterStart.class)).isNull();
-    assertThat(broker.getBroker().getAdaptor(ScheduledSends.class)).isNull();
-  }
-
-  @Test
-  void aChainThatIsBuiltBeforeReplicationCanBeRuledOutHasTheFence() throws Exception {
-    broker.setDataDirectoryFile(directory.resolve("data").toFile());
-    broker.setPersistenceAdapter(adapter);
-
-    assertThat(broker.getBroker().getAdaptor(LeaderFence.class)).isNotNull();
   }
 
   @Test

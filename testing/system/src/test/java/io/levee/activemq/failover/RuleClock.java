@@ -1,5 +1,6 @@
 package io.levee.activemq.failover;
 
+import io.levee.activemq.FilterChain;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.broker.BrokerService;
@@ -14,7 +15,7 @@ final class RuleClock {
   }
 
   static Clients clientsOf(BrokerService broker) throws Exception {
-    return ((Reconnects) broker.getBroker().getAdaptor(Reconnects.class)).clients;
+    return FilterChain.clients(broker);
   }
 
   void advance(Duration time) {
