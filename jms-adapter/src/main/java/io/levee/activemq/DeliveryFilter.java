@@ -6,7 +6,7 @@ import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.fanout.DestinationRemovals;
 import io.levee.activemq.fanout.FanOuts;
 import io.levee.activemq.fanout.RedeliveryJobs;
-import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.transaction.ScheduledSends;
@@ -80,7 +80,7 @@ final class DeliveryFilter extends BrokerFilter {
   }
 
   private void route(ProducerBrokerExchange producer, Message message) throws Exception {
-    if (DeadLetterSends.isUnderWay()) {
+    if (InternalSend.isGivingUp()) {
       letters.send(producer, message);
     } else {
       fanOuts.send(producer, message);
@@ -135,11 +135,8 @@ final class DeliveryFilter extends BrokerFilter {
   @Override
   public void messageExpired(
       ConnectionContext context, MessageReference message, Subscription consumer) {
-    letters.expire(
-        context,
-        message,
-        consumer,
-        () -> next.messageExpired(FanOuts.outside(context), message, consumer));
+    DeadLetterAddresses.expire(
+        context, () -> next.messageExpired(FanOuts.outside(context), message, consumer));
   }
 
   @Override

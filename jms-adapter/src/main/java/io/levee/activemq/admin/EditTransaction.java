@@ -6,6 +6,7 @@ import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.fanout.FanOutTransaction;
 import io.levee.activemq.fanout.FanOuts;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
@@ -123,7 +124,9 @@ final class EditTransaction implements AutoCloseable {
   Optional<String> resend(Message original, ActiveMQDestination name) throws Exception {
     Optional<String> obstacle =
         route == Route.RETRY ? copies.whyNotRetry(original) : copies.whyNotMove(original, name);
-    return obstacle.isPresent() ? obstacle : sendCopy(original, name);
+    return obstacle.isPresent()
+        ? obstacle
+        : InternalSend.because(InternalSend.EDIT, () -> sendCopy(original, name));
   }
 
   /** Sends a copy, or returns why the broker has not taken it. */

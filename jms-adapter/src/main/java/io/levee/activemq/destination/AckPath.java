@@ -11,7 +11,6 @@ import io.levee.store.StoreException.Code;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.activemq.command.MessageAck;
@@ -29,7 +28,6 @@ public final class AckPath {
   private final TransactionStoreAdapter transactions;
   private final OneWayAcks oneWay;
   private final DroppedMessages dropped;
-  private final Set<StoredOriginal.Pending> beingReplaced = ConcurrentHashMap.newKeySet();
 
   /** Counted, because a refusal can come before the attempt that it ends is withdrawn. */
   private final Map<Position, Integer> awaitingLetters = new ConcurrentHashMap<>();
@@ -146,11 +144,6 @@ public final class AckPath {
   /** Commits {@code sends} with the next batch. Its original is a message of this destination. */
   void replace(DeadLetterSends sends) {
     dropped.add(sends);
-  }
-
-  /** The copies in durable subscriptions whose dead letters are not committed yet. */
-  Set<StoredOriginal.Pending> beingReplaced() {
-    return beingReplaced;
   }
 
   /** Whether the queue has dropped a stored message, whose dead letter is still to be sent. */

@@ -3,7 +3,7 @@ package io.levee.activemq.destination;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.scheduler.FiredJob;
@@ -118,7 +118,7 @@ public final class BrokerStores implements AutoCloseable {
       return session
           .gate()
           .call(store ->
-              DeadLetterSends.isUnderWay() && store instanceof LevelDbMessageStore own
+              InternalSend.isGivingUp() && store instanceof LevelDbMessageStore own
                   ? AdapterHooks.declareInReserve(own, storeDestination, options)
                   : store.declare(storeDestination, options, CommitDurability.BUFFERED));
     }

@@ -2,14 +2,13 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.limit.DeadLetterSends;
-import io.levee.activemq.limit.DerivedContext;
+import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
 import io.levee.activemq.schema.RawProperties;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
@@ -22,7 +21,6 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
-import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Transaction;
 import org.apache.activemq.util.BrokerSupport;
 import org.apache.activemq.util.ByteSequence;
@@ -38,41 +36,10 @@ import org.apache.activemq.util.ByteSequence;
 public final class DeadLetterAddresses {
 
   /**
-   * The context of a dead letter's send. The broker shares its own among threads that change it.
-   */
-  static final class Context extends DerivedContext {
-    final DeadLetterSends sends;
-    private final Transaction transaction;
-
-    Context(ConnectionContext broker, DeadLetterSends sends, Transaction transaction) {
-      super(broker, null);
-      this.sends = sends;
-      this.transaction = transaction;
-      setProducerFlowControl(false);
-    }
-
-    @Override
-    public ConnectionContext copy() {
-      return new Context(original(), sends, transaction);
-    }
-
-    /** The broker clears the inherited field, because the letter names no transaction yet. */
-    @Override
-    public Transaction getTransaction() {
-      return transaction != null ? transaction : super.getTransaction();
-    }
-
-    /** The producer's transaction, if the letter is part of it. */
-    Optional<TransactionId> joined() {
-      return Optional.ofNullable(transaction).map(Transaction::getTransactionId);
-    }
-  }
-
-  /**
    * @param isRepeatable whether {@link RefusedDeadLetters} would try again unnoticed
    * @param transaction the open one that has sent the original, or null
    */
-  private record Attempt(
+  record Attempt(
       Message original,
       Origin origin,
       Message standIn,
@@ -82,8 +49,9 @@ public final class DeadLetterAddresses {
 
   private static final ProducerId AUDITED = new ProducerId("levee-dead-letter:0:0");
   private static final AtomicLong NUMBERS = new AtomicLong();
-  private static final ThreadLocal<Attempt> CURRENT = new ThreadLocal<>();
-  private static final ThreadLocal<Transaction> SENDING = new ThreadLocal<>();
+
+  /** The transaction of the connection on which a message has expired. */
+  private static final ScopedValue<Transaction> EXPIRED_IN = ScopedValue.newInstance();
 
   private final Broker next;
   private final StoreAccess store;
@@ -94,11 +62,23 @@ public final class DeadLetterAddresses {
   }
 
   /**
-   * A message that arrives expired is not sent until its transaction commits, nor is its letter.
+   * Runs the broker's {@code expiry} of a message, which ends in {@link #sendToDeadLetterQueue}.
    */
-  public void expire(
-      ConnectionContext context, MessageReference message, Subscription consumer, Runnable expiry) {
+  public static void expire(ConnectionContext context, Runnable expiry) {
     Transaction transaction = context == null ? null : context.getTransaction();
+    if (transaction != null) {
+      ScopedValue.where(EXPIRED_IN, transaction).run(expiry);
+    } else {
+      expiry.run();
+    }
+  }
+
+  /**
+   * A message that arrives expired is not sent until its transaction commits, nor is its letter.
+   * Returns that transaction, or null.
+   */
+  private static Transaction arrivingIn(MessageReference message, Subscription consumer) {
+    Transaction transaction = EXPIRED_IN.isBound() ? EXPIRED_IN.get() : null;
     boolean arrives =
         transaction != null
             && consumer == null
@@ -106,24 +86,18 @@ public final class DeadLetterAddresses {
             && transaction.getTransactionId().equals(sent.getTransactionId())
             && transaction.getState() < Transaction.PREPARED_STATE
             && !transaction.isCommitted();
-    SENDING.set(arrives ? transaction : null);
-    try {
-      expiry.run();
-    } finally {
-      SENDING.set(null);
-    }
+    return arrives ? transaction : null;
   }
 
   public boolean sendToDeadLetterQueue(
       ConnectionContext context, MessageReference message, Subscription consumer, Throwable cause) {
-    DeadLetterSends sends = DeadLetterSends.current().orElse(null);
+    DeadLetterSends sends = DeadLetter.current().map(DeadLetter::sends).orElse(null);
     if (sends == null || !(message.getRegionDestination() instanceof BaseDestination source)) {
       return next.sendToDeadLetterQueue(context, message, consumer, cause);
     }
     Message original = message.getMessage();
     Origin origin = Origin.of(source.getActiveMQDestination(), consumer);
-    Transaction transaction = SENDING.get();
-    SENDING.set(null);
+    Transaction transaction = arrivingIn(message, consumer);
     // The audit would not hear of a rollback, and drop the transaction's replay.
     boolean held = transaction != null || DeadLetters.isHeldCopy(message, consumer);
     MessageId auditId = auditId(original, origin, held);
@@ -138,17 +112,18 @@ public final class DeadLetterAddresses {
             && origin.destination().isQueue()
             && original.isExpired()
             && !RefusedDeadLetters.isRetry(cause);
-    Attempt outer = CURRENT.get();
-    CURRENT.set(new Attempt(original, origin, standIn, auditId, isRepeatable, transaction));
+    Attempt attempt = new Attempt(original, origin, standIn, auditId, isRepeatable, transaction);
     try {
       // The broker's shared context bypasses all filters once an inactive destination was removed.
-      return next.sendToDeadLetterQueue(source.createConnectionContext(), standIn, consumer, cause)
-          || (sends.isOpen() && sendAfterAll(source, consumer, cause));
+      ConnectionContext own = source.createConnectionContext();
+      return InternalSend.because(
+          new DeadLetter(message, consumer, sends, attempt),
+          () ->
+              next.sendToDeadLetterQueue(own, standIn, consumer, cause)
+                  || (sends.isOpen() && sendAfterAll(attempt, source, consumer, cause)));
     } catch (Exception e) {
       sends.ended(e);
       return false;
-    } finally {
-      CURRENT.set(outer);
     }
   }
 
@@ -171,10 +146,10 @@ public final class DeadLetterAddresses {
    * @return false if the message is discarded on purpose
    * @throws IOException if the original must stay
    */
-  private boolean sendAfterAll(BaseDestination source, Subscription consumer, Throwable cause)
+  private boolean sendAfterAll(
+      Attempt attempt, BaseDestination source, Subscription consumer, Throwable cause)
       throws Exception {
     DeadLetterStrategy strategy = source.getDeadLetterStrategy();
-    Attempt attempt = CURRENT.get();
     Message original = attempt.original();
     Message letter = attempt.standIn();
     letter.setMessageId(auditId(original, attempt.origin(), true));
@@ -207,15 +182,17 @@ public final class DeadLetterAddresses {
     }
   }
 
+  /** Sends what the calling thread sends while it gives a message up. */
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    Attempt attempt = CURRENT.get();
+    DeadLetter letter = DeadLetter.current().orElseThrow();
+    Attempt attempt = letter.attempt();
     if (attempt == null || !attempt.auditId().equals(message.getMessageId())) {
       next.send(producer, message);
     } else if (address(message, attempt)) {
       producer.setConnectionContext(
-          new Context(
+          new DeadLetterSends.Context(
               producer.getConnectionContext(),
-              DeadLetterSends.current().orElseThrow(),
+              letter.sends(),
               message.getDestination().isQueue() ? attempt.transaction() : null));
       next.send(producer, message);
     }

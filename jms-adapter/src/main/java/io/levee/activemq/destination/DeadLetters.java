@@ -12,8 +12,10 @@ import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
@@ -42,6 +44,9 @@ public final class DeadLetters {
   private final Broker next;
   private final RefusedDeadLetters refused;
 
+  /** The copies in durable subscriptions whose dead letters are not committed yet. */
+  private final Set<StoredOriginal.Pending> beingReplaced = ConcurrentHashMap.newKeySet();
+
   public DeadLetters(Broker next) {
     this.next = next;
     refused = new RefusedDeadLetters(next);
@@ -65,7 +70,11 @@ public final class DeadLetters {
 
   public boolean replace(
       ConnectionContext context, MessageReference message, Subscription consumer, Throwable cause) {
-    BooleanSupplier send = () -> next.sendToDeadLetterQueue(context, message, consumer, cause);
+    Predicate<DeadLetterSends> send =
+        sends ->
+            InternalSend.because(
+                new DeadLetter(message, consumer, sends, null),
+                () -> next.sendToDeadLetterQueue(context, message, consumer, cause));
     if (message.isDropped() && message.getRegionDestination() instanceof BudgetedQueue) {
       return false; // it has met its fate while a consumer still had it
     }
@@ -83,7 +92,7 @@ public final class DeadLetters {
       LOG.warn("Cannot dead-letter {} of {}", message.getMessageId(), source.getDestination(), e);
       return false;
     }
-    return new DeadLetterSends(message, consumer, null).during(send);
+    return send.test(new DeadLetterSends(null));
   }
 
   private boolean replace(
@@ -92,22 +101,22 @@ public final class DeadLetters {
       MessageReference message,
       Subscription consumer,
       Throwable cause,
-      BooleanSupplier send) {
+      Predicate<DeadLetterSends> send) {
     MessageId id = message.getMessageId();
     Optional<Bytes> subscription = Origin.of(source.getDestination(), consumer).subscription();
     Consumer<Throwable> retry = why -> refused.add(source, position, message, consumer, cause, why);
     StoredOriginal original = new StoredOriginal(source, id, position, subscription, retry);
-    DeadLetterSends sends = new DeadLetterSends(message, consumer, original);
+    DeadLetterSends sends = new DeadLetterSends(original);
     boolean sent = false;
     try {
-      if (!original.claim()) {
+      if (!original.claim(beingReplaced)) {
         sends.ended(null);
       } else if (original.isSettled()) {
         sends.ended(null);
         // A subscription can also reject what it was given from a recovery policy or a log.
-        sent = !message.isExpired() && sends.during(send);
+        sent = !message.isExpired() && send.test(sends);
       } else {
-        sent = sends.during(send);
+        sent = send.test(sends);
         if (sends.isOpen() && sends.isEmpty()) { // discarded on purpose
           sends.ended(null);
           return sent;
@@ -152,7 +161,7 @@ public final class DeadLetters {
   }
 
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    if (!DeadLetterSends.isUnderWay()) {
+    if (!InternalSend.isGivingUp()) {
       next.send(producer, message);
       return;
     }

@@ -186,7 +186,7 @@ public final class SendPath {
       throws IOException {
     boolean sharesSync = dispatch == Dispatch.AFTER_WAIT && !isAlone(message.getProducerId());
     Optional<FiredJob> job = FiredJob.of(context, message);
-    if (context instanceof DeadLetterAddresses.Context letter
+    if (context instanceof DeadLetterSends.Context letter
         && (job.isEmpty() || letter.sends.isOpen())) {
       storeDeadLetter(letter, message, also);
     } else if (job.isPresent()) {
@@ -320,7 +320,7 @@ public final class SendPath {
    * commits at once, and with the removal of the original.
    */
   private void storeDeadLetter(
-      DeadLetterAddresses.Context context, Message letter, Consumer<BrokerTransaction> also)
+      DeadLetterSends.Context context, Message letter, Consumer<BrokerTransaction> also)
       throws IOException {
     DeadLetterSends sends = context.sends;
     forgetEarlierVisit(letter.getRegionDestination(), letter.getMessageId());

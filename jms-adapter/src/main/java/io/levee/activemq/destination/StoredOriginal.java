@@ -10,6 +10,7 @@ import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.activemq.broker.region.Queue;
@@ -20,7 +21,7 @@ import org.apache.activemq.command.MessageId;
 final class StoredOriginal implements DeadLetterSends.Original {
 
   /** A topic's message in one subscription. */
-  record Pending(Bytes subscription, long sequence) {}
+  record Pending(DestinationStore topic, Bytes subscription, long sequence) {}
 
   private final DestinationStore source;
   private final MessageKey key;
@@ -28,7 +29,7 @@ final class StoredOriginal implements DeadLetterSends.Original {
   private final Pending pending; // null in a queue
   private final Consumer<Throwable> whenRefused;
   private final CompletableFuture<Throwable> refusal = new CompletableFuture<>(); // null: none
-  private boolean claimed;
+  private Set<Pending> claimedIn;
 
   /**
    * @param whenRefused runs if the copy stays in the store although the broker has dropped it
@@ -42,7 +43,8 @@ final class StoredOriginal implements DeadLetterSends.Original {
     this.source = source;
     this.key = new MessageKey(source.getDestination(), id);
     this.position = position;
-    this.pending = subscription.map(name -> new Pending(name, position.sequence())).orElse(null);
+    this.pending =
+        subscription.map(name -> new Pending(source, name, position.sequence())).orElse(null);
     this.whenRefused = whenRefused;
   }
 
@@ -50,9 +52,9 @@ final class StoredOriginal implements DeadLetterSends.Original {
    * Returns false if another dead letter is on its way to replace this copy. The store itself
    * refuses to consume a queue's message twice, but accepts a repeated settlement.
    */
-  boolean claim() {
-    claimed = pending != null && source.acks().beingReplaced().add(pending);
-    return claimed || pending == null;
+  boolean claim(Set<Pending> beingReplaced) {
+    claimedIn = pending != null && beingReplaced.add(pending) ? beingReplaced : null;
+    return claimedIn != null || pending == null;
   }
 
   /** Whether a subscription has settled it. Does not wait for commits, which would end a batch. */
@@ -83,8 +85,8 @@ final class StoredOriginal implements DeadLetterSends.Original {
 
   @Override
   public void ended(Throwable failure) {
-    if (claimed) {
-      source.acks().beingReplaced().remove(pending);
+    if (claimedIn != null) {
+      claimedIn.remove(pending);
     }
     boolean gone = failure instanceof StoreException e && e.code() == Code.MESSAGE_GONE;
     refusal.complete(gone ? null : failure);

@@ -6,14 +6,25 @@ import io.levee.activemq.access.Sender;
 import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.schema.JmsSubscriptions;
+import io.levee.activemq.schema.MessageCopies;
+import io.levee.store.Bytes;
 import jakarta.jms.ResourceAllocationException;
+import java.io.IOException;
+import java.util.Arrays;
 import java.util.Optional;
 import org.apache.activemq.DestinationDoesNotExistException;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.scheduler.SchedulerBroker;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.store.TopicMessageStore;
 import org.slf4j.Logger;
 
 /**
@@ -107,10 +118,7 @@ final class JobSender extends BrokerFilter {
     FanOutTransaction transaction = fanOut.transaction();
     try {
       job.sendIn(transaction.getTransactionId());
-      Sender route =
-          job.isRedelivery()
-              ? (from, due) -> RedeliveryJobs.sendPastVirtualDestinations(next, from, due)
-              : next::send;
+      Sender route = job.isRedelivery() ? this::sendRedelivery : next::send;
       if (fanOut.stage(route, producer, message)) {
         job.batch().put(transaction);
       }
@@ -126,5 +134,32 @@ final class JobSender extends BrokerFilter {
     return !message.isPersistent()
         && message.getDestination().isQueue()
         && getBrokerService().getProducerSystemUsage().getTempUsage().isFull();
+  }
+
+  /** Sends a redelivery past the virtual destinations, which have forwarded it. */
+  private void sendRedelivery(ProducerBrokerExchange producer, Message message) throws Exception {
+    ActiveMQDestination name = message.getDestination();
+    ConnectionContext context = producer.getConnectionContext();
+    Destination target = context.getBroker().addDestination(context, name, false);
+    while (FanOuts.forwards(target)) {
+      target = ((DestinationFilter) target).getNext();
+    }
+    Optional<Bytes> recipient = MessageCopies.recipient(message);
+    if (recipient.isPresent() && !hasSubscription(target, recipient.get())) {
+      LOG.warn(
+          "Dropped the redelivery of message {}: its subscription {} no longer exists",
+          message.getMessageId(),
+          JmsSubscriptions.readable(recipient.get()));
+      return;
+    }
+    producer.setMutable(false); // so the broker does not look the destination up
+    producer.setRegion(((RegionBroker) getAdaptor(RegionBroker.class)).getRegion(name));
+    producer.setRegionDestination(target);
+    next.send(producer, message);
+  }
+
+  private static boolean hasSubscription(Destination topic, Bytes name) throws IOException {
+    return Arrays.stream(((TopicMessageStore) topic.getMessageStore()).getAllSubscriptions())
+        .anyMatch(each -> JmsSubscriptions.name(each).equals(name));
   }
 }

@@ -3,38 +3,32 @@ package io.levee.activemq.fanout;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.StoreAccess;
+import io.levee.activemq.destination.DeadLetter;
 import io.levee.activemq.destination.DeadLetterAddresses;
+import io.levee.activemq.limit.CommitPart;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.scheduler.NewJob;
-import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
 import io.levee.activemq.transaction.ScheduledSends;
-import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
-import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.MessageReference;
-import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.store.ProxyTopicMessageStore;
-import org.apache.activemq.store.TopicMessageStore;
 import org.slf4j.Logger;
 
 /**
@@ -43,6 +37,20 @@ import org.slf4j.Logger;
  * only to the queue or the durable subscription that failed.
  */
 public final class RedeliveryJobs {
+
+  private record JobPart(NewJob job, Consumer<StoreTransaction> writer) implements CommitPart {
+    @Override
+    public void write(StoreTransaction transaction) {
+      writer.accept(transaction);
+    }
+
+    @Override
+    public void ended(Throwable failure) {
+      if (failure == null) {
+        job.announce();
+      }
+    }
+  }
 
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
@@ -66,18 +74,19 @@ public final class RedeliveryJobs {
    * Returns false, and does nothing, unless the scheduled {@code message} replaces a failed one.
    */
   public boolean schedule(ProducerBrokerExchange producer, Message message) throws Exception {
-    MessageReference failed = scheduled.ownsJobs() ? DeadLetterSends.original().orElse(null) : null;
-    if (failed == null || !message.getMessageId().equals(failed.getMessageId())) {
+    DeadLetter letter = scheduled.ownsJobs() ? DeadLetter.current().orElse(null) : null;
+    if (letter == null || !message.getMessageId().equals(letter.message().getMessageId())) {
       return false;
     }
-    Subscription consumer = DeadLetterSends.subscription().orElse(null);
+    MessageReference failed = letter.message();
+    Subscription consumer = letter.consumer();
     if (failed.getRegionDestination() instanceof Destination source
         && message.getDestination().equals(failed.getMessage().getDestination())) {
       address(message, source, consumer);
     }
     try {
       for (NewJob job : JobBatch.collectRedeliveries(() -> scheduled.send(producer, message))) {
-        replaceBy(job);
+        replaceBy(job, letter.sends());
       }
     } catch (IOException e) {
       Optional<Code> refusal = Refusals.find(e).map(StoreException::code);
@@ -112,9 +121,10 @@ public final class RedeliveryJobs {
     }
   }
 
-  private void replaceBy(NewJob job) throws IOException {
+  private void replaceBy(NewJob job, DeadLetterSends sends) throws IOException {
     Consumer<StoreTransaction> write = job.start(System.currentTimeMillis());
-    if (DeadLetterSends.replaceWith(write, job.bytes(), job::announce)) {
+    if (sends.isOpen()) {
+      sends.add(new JobPart(job, write), job.bytes());
       return;
     }
     try { // the original is not stored
@@ -127,33 +137,5 @@ public final class RedeliveryJobs {
     } finally {
       job.announce();
     }
-  }
-
-  /** Sends the message of such a job past the virtual destinations, which have forwarded it. */
-  static void sendPastVirtualDestinations(
-      Broker next, ProducerBrokerExchange producer, Message message) throws Exception {
-    ActiveMQDestination name = message.getDestination();
-    ConnectionContext context = producer.getConnectionContext();
-    Destination target = context.getBroker().addDestination(context, name, false);
-    while (FanOuts.forwards(target)) {
-      target = ((DestinationFilter) target).getNext();
-    }
-    Optional<Bytes> recipient = MessageCopies.recipient(message);
-    if (recipient.isPresent() && !hasSubscription(target, recipient.get())) {
-      LOG.warn(
-          "Dropped the redelivery of message {}: its subscription {} no longer exists",
-          message.getMessageId(),
-          JmsSubscriptions.readable(recipient.get()));
-      return;
-    }
-    producer.setMutable(false); // so the broker does not look the destination up
-    producer.setRegion(((RegionBroker) next.getAdaptor(RegionBroker.class)).getRegion(name));
-    producer.setRegionDestination(target);
-    next.send(producer, message);
-  }
-
-  private static boolean hasSubscription(Destination topic, Bytes name) throws IOException {
-    return Arrays.stream(((TopicMessageStore) topic.getMessageStore()).getAllSubscriptions())
-        .anyMatch(each -> JmsSubscriptions.name(each).equals(name));
   }
 }

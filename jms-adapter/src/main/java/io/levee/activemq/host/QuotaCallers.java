@@ -20,8 +20,7 @@ public final class QuotaCallers {
           frame(Queue.class, "iterate"),
           frame(Topic.class, "iterate"),
           frame(Queue.class, "moveMessageTo"),
-          frame(SchedulerBroker.class, "scheduledJob"),
-          "io.levee.activemq.admin.EditTransaction.resend");
+          frame(SchedulerBroker.class, "scheduledJob"));
 
   private static final Set<String> QUEUE_SEND = Set.of(frame(Queue.class, "checkUsage"));
 

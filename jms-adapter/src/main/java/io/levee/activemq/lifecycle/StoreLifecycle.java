@@ -5,7 +5,7 @@ import io.levee.activemq.access.PausedDestinations;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.destination.StoreHandle;
-import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.migration.FirstCommit;
 import io.levee.activemq.migration.StoreCopy;
@@ -251,7 +251,7 @@ public final class StoreLifecycle {
 
   /** The size that the broker compares with its store limit; 0 while the store is closed. */
   public long size() {
-    if (DeadLetterSends.isUnderWay()) {
+    if (InternalSend.isGivingUp()) {
       return 0; // it would wait for space with its queue locked, so no consumer could free any
     }
     return handle.current().flatMap(this::size).orElse(0L);

@@ -6,13 +6,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import org.apache.activemq.broker.region.MessageReference;
-import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.transaction.Transaction;
 
 /**
  * What the broker sends in place of one message that it gives up: dead letters, or a plug-in's job.
@@ -36,83 +35,48 @@ public final class DeadLetterSends implements CommitPart {
     boolean acknowledged(MessageAck ack) throws IOException;
   }
 
-  private static final ThreadLocal<DeadLetterSends> CURRENT = new ThreadLocal<>();
+  /**
+   * The context of a dead letter's send. The broker shares its own among threads that change it.
+   */
+  public static final class Context extends DerivedContext {
+    public final DeadLetterSends sends;
+    private final Transaction transaction;
+
+    public Context(ConnectionContext broker, DeadLetterSends sends, Transaction transaction) {
+      super(broker, null);
+      this.sends = sends;
+      this.transaction = transaction;
+      setProducerFlowControl(false);
+    }
+
+    @Override
+    public ConnectionContext copy() {
+      return new Context(original(), sends, transaction);
+    }
+
+    /** The broker clears the inherited field, because the letter names no transaction yet. */
+    @Override
+    public Transaction getTransaction() {
+      return transaction != null ? transaction : super.getTransaction();
+    }
+
+    /** The producer's transaction, if the letter is part of it. */
+    public Optional<TransactionId> joined() {
+      return Optional.ofNullable(transaction).map(Transaction::getTransactionId);
+    }
+  }
+
   private static final ThreadLocal<DeadLetterSends> UNACKNOWLEDGED = new ThreadLocal<>();
 
-  private final MessageReference message;
-  private final Subscription subscription;
   private final Original original;
   private final List<CommitPart> parts =
       new ArrayList<>(2); // a concurrentSend adds on other threads
   private long bytes;
   private boolean ended;
 
-  /**
-   * @param subscription null if no consumer is involved
-   * @param original null if no stored message is replaced
-   */
-  public DeadLetterSends(MessageReference message, Subscription subscription, Original original) {
-    this.message = message;
-    this.subscription = subscription;
+  /** {@code original} is null if no stored message is replaced. */
+  public DeadLetterSends(Original original) {
     this.original = original;
-  }
-
-  /**
-   * Whether this thread is sending to a dead-letter queue. The copy may use the disk reserve,
-   * because it frees the space of its original.
-   */
-  public static boolean isUnderWay() {
-    return CURRENT.get() != null;
-  }
-
-  public static Optional<DeadLetterSends> current() {
-    return Optional.ofNullable(CURRENT.get());
-  }
-
-  /** The message that this thread is giving up, if any. */
-  public static Optional<MessageReference> original() {
-    return current().map(sends -> sends.message);
-  }
-
-  /** The consumer of that message, if it has one. */
-  public static Optional<Subscription> subscription() {
-    return current().map(sends -> sends.subscription);
-  }
-
-  /**
-   * Adds {@code write} to the commit that removes this thread's original.
-   *
-   * @param afterCommit runs on the store's committing thread
-   * @return false if there is no such commit
-   */
-  public static boolean replaceWith(
-      Consumer<StoreTransaction> write, long bytes, Runnable afterCommit) {
-    CommitPart part =
-        new CommitPart() {
-          @Override
-          public void write(StoreTransaction transaction) {
-            write.accept(transaction);
-          }
-
-          @Override
-          public void ended(Throwable failure) {
-            if (failure == null) {
-              afterCommit.run();
-            }
-          }
-        };
-    return current().filter(DeadLetterSends::isOpen).map(s -> s.add(part, bytes)).isPresent();
-  }
-
-  /** Runs the broker's {@code send}, which may give up further messages meanwhile. */
-  public boolean during(BooleanSupplier send) {
-    DeadLetterSends outer = CURRENT.get();
-    CURRENT.set(this);
-    try {
-      return send.getAsBoolean();
-    } finally {
-      CURRENT.set(outer);
-    }
   }
 
   /** Whether a stored original still waits for what replaces it. */
@@ -120,10 +84,9 @@ public final class DeadLetterSends implements CommitPart {
     return original != null && !ended;
   }
 
-  public synchronized DeadLetterSends add(CommitPart part, long partBytes) {
+  public synchronized void add(CommitPart part, long partBytes) {
     parts.add(part);
     bytes += partBytes;
-    return this;
   }
 
   public synchronized boolean isEmpty() {

@@ -87,7 +87,7 @@ final class QuotaUsage extends StoreUsage {
       job.get().noteRoom(false, true);
       return false;
     }
-    return !QuotaCallers.isExempt();
+    return !InternalSend.isEdit() && !QuotaCallers.isExempt();
   }
 
   /** Waits for both limits at once, so that neither is exceeded and the timeout runs only once. */

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 public final class RefusalReports {
 
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
-  private static final ThreadLocal<Boolean> SENDING = ThreadLocal.withInitial(() -> false);
+  private static final ScopedValue<Message> SENDING = ScopedValue.newInstance();
 
   private final Broker broker;
   private final StoreQuotas quotas;
@@ -48,10 +48,8 @@ public final class RefusalReports {
 
   public void send(ProducerBrokerExchange producer, Message message, Request send)
       throws Exception {
-    boolean nested = SENDING.get();
-    SENDING.set(true);
     try {
-      send.run();
+      send.runWith(SENDING, message);
     } catch (Exception e) {
       if (Refusals.find(e).isPresent()) {
         releaseWindow(producer, message);
@@ -62,7 +60,7 @@ public final class RefusalReports {
       }
       throw failed(producer.getConnectionContext(), message, message.getTransactionId(), e);
     } catch (OutOfMemoryError e) {
-      if (!nested) { // the broker only passes it on to a client that waits for the reply
+      if (!SENDING.isBound()) { // the broker only passes it on to a client that waits for the reply
         LOG.error(
             "The broker ran out of heap during the send of {} to {}. Raise its -Xmx, or lower memoryUsage.",
             message.getMessageId(),
@@ -70,8 +68,6 @@ public final class RefusalReports {
             e);
       }
       throw e;
-    } finally {
-      SENDING.set(nested);
     }
   }
 
@@ -88,7 +84,7 @@ public final class RefusalReports {
    */
   public static void reportIfDeferred(
       ConnectionContext context, Message message, Exception failure) {
-    if (SENDING.get()) {
+    if (SENDING.isBound()) {
       return;
     }
     if (isSuppressed(failure)) {

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class ReportedSize {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-  private static final ThreadLocal<AtomicLong> CEILING = new ThreadLocal<>();
+  private static final ScopedValue<AtomicLong> CEILING = ScopedValue.newInstance();
 
   /** A log segment stays on disk while jobs fill at least a quarter of it. */
   private static final int DISK_PER_JOB_BYTE = 4;
@@ -67,13 +67,7 @@ public final class ReportedSize {
    * copies could otherwise fill the store, and block the remaining ones for ever.
    */
   public static <T> T withoutGrowth(Callable<T> send) throws Exception {
-    AtomicLong outer = CEILING.get();
-    CEILING.set(new AtomicLong(Long.MAX_VALUE));
-    try {
-      return send.call();
-    } finally {
-      CEILING.set(outer);
-    }
+    return ScopedValue.where(CEILING, new AtomicLong(Long.MAX_VALUE)).call(send::call);
   }
 
   /**
@@ -87,9 +81,8 @@ public final class ReportedSize {
   public long of(StoreStatus store, long unwrittenBytes, long jobBytes, LongSupplier liveBytes) {
     Optional<FiredJob> job = FiredJob.current();
     long used = storedBytes(store, jobBytes, liveBytes, job.isPresent()) + unwrittenBytes;
-    AtomicLong ceiling = CEILING.get();
-    if (ceiling != null) {
-      used = ceiling.accumulateAndGet(used, Math::min);
+    if (CEILING.isBound()) {
+      used = CEILING.get().accumulateAndGet(used, Math::min);
     }
     boolean diskIsFull = isFull(store);
     if (job.isPresent()) { // it must not block the scheduler, so the store refuses it instead

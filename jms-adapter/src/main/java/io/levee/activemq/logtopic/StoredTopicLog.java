@@ -1,6 +1,7 @@
 package io.levee.activemq.logtopic;
 
 import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.destination.DeadLetter;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.destination.TopicStoreAdapter;
@@ -209,7 +210,8 @@ public final class StoredTopicLog {
     boolean confirmed = message.isPersistent() && message.isResponseRequired();
     CommitDurability durability = DestinationStore.durability(confirmed);
     StoreGate gate = handle.gate();
-    Optional<DeadLetterSends> sends = DeadLetterSends.current().filter(DeadLetterSends::isOpen);
+    Optional<DeadLetterSends> sends =
+        DeadLetter.current().map(DeadLetter::sends).filter(DeadLetterSends::isOpen);
     if (sends.isPresent() && message.isPersistent()) { // an advisory is no dead letter
       gate.run(store -> {
         StoreTransaction replacement = store.begin();
@@ -250,7 +252,7 @@ public final class StoredTopicLog {
     TopicMessage logged =
         TopicMessage.of(value).withHeader(JMS_HEADER, header).withEventAt(message.getTimestamp());
     // A dead letter is never a resend, but each subscription that gives a message up sends one.
-    if (!DeadLetterSends.isUnderWay()) {
+    if (!InternalSend.isGivingUp()) {
       logged = logged.withDeduplicationKey(deduplicationKey(message));
     }
     return policies.key(message).map(logged::withKey).orElse(logged);

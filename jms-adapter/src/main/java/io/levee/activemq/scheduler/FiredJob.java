@@ -1,5 +1,6 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.access.Request;
 import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.JobKey;
 import io.levee.store.Bytes;
@@ -31,7 +32,7 @@ public final class FiredJob {
   /** Stands for the log of any topic. Logs have no numbers, and a job's copies commit together. */
   public static final int LOG_TOPIC = -1;
 
-  private static final ThreadLocal<FiredJob> CURRENT = new ThreadLocal<>();
+  private static final ScopedValue<FiredJob> CURRENT = ScopedValue.newInstance();
 
   /** By their ids, which the broker writes into the messages that it sends for them. */
   private static final Map<String, FiredJob> FIRING = new ConcurrentHashMap<>();
@@ -90,7 +91,7 @@ public final class FiredJob {
 
   /** The job that the calling thread fires, or empty when it fires none. */
   public static Optional<FiredJob> current() {
-    return Optional.ofNullable(CURRENT.get());
+    return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
   }
 
   /**
@@ -100,7 +101,7 @@ public final class FiredJob {
    */
   public static Optional<FiredJob> of(ConnectionContext context, Message message)
       throws IOException {
-    if (CURRENT.get() != null
+    if (CURRENT.isBound()
         || FIRING.isEmpty()
         || context == null
         || context.getConnector() != null) {
@@ -121,21 +122,15 @@ public final class FiredJob {
     return transaction.equals(sentIn);
   }
 
-  interface Firing {
-    void run() throws Exception;
-  }
-
   /** Does {@code firing} as this job; what it throws is a refusal. */
-  void during(Firing firing) {
-    CURRENT.set(this);
+  void during(Request firing) {
     FIRING.put(id, this);
     try {
-      firing.run();
+      firing.runWith(CURRENT, this);
     } catch (Exception | Error e) {
       refusal = e;
     } finally {
       FIRING.remove(id, this);
-      CURRENT.remove();
     }
   }
 

@@ -16,7 +16,7 @@ public final class JobBatch {
   /** Ends the id of a job that replaces a failed message. No client can choose how an id ends. */
   private static final String REDELIVERY = ":redelivery";
 
-  private static final ThreadLocal<JobBatch> CURRENT = new ThreadLocal<>();
+  private static final ScopedValue<JobBatch> CURRENT = ScopedValue.newInstance();
 
   private final List<NewJob> jobs = new ArrayList<>(1);
   private final boolean redelivers;
@@ -44,18 +44,13 @@ public final class JobBatch {
   }
 
   private List<NewJob> run(Request send) throws Exception {
-    CURRENT.set(this);
-    try {
-      send.run();
-    } finally {
-      CURRENT.remove();
-    }
+    send.runWith(CURRENT, this);
     return jobs;
   }
 
   /** The batch that this thread collects, if there is one. */
   static Optional<JobBatch> current() {
-    return Optional.ofNullable(CURRENT.get());
+    return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
   }
 
   boolean redelivers() {
