@@ -2,7 +2,7 @@ package io.levee.activemq;
 
 import io.levee.activemq.admin.Disconnects;
 import io.levee.activemq.admin.OriginalIds;
-import io.levee.activemq.destination.DeadLetters;
+import io.levee.activemq.deadletter.DeadLetters;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.failover.Clients;
 import io.levee.activemq.failover.InactivityTimeouts;

@@ -1,11 +1,11 @@
 package io.levee.activemq;
 
-import io.levee.activemq.destination.DeadLetterAddresses;
+import io.levee.activemq.deadletter.DeadLetterAddresses;
+import io.levee.activemq.deadletter.RedeliveryJobs;
 import io.levee.activemq.destination.DurableAuditSize;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.fanout.DestinationRemovals;
 import io.levee.activemq.fanout.FanOuts;
-import io.levee.activemq.fanout.RedeliveryJobs;
 import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.scheduler.StoredJobSchedulers;

@@ -74,6 +74,7 @@ final class PackageDependencyTest {
             "transaction",
             "destination",
             "lookahead",
+            "deadletter",
             "failover",
             "fanout",
             "logtopic",

@@ -1,6 +1,5 @@
 package io.levee.activemq.destination;
 
-import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.store.Bytes;
@@ -142,7 +141,7 @@ public final class AckPath {
   }
 
   /** Commits {@code sends} with the next batch. Its original is a message of this destination. */
-  void replace(DeadLetterSends sends) {
+  public void replace(DeadLetterSends sends) {
     dropped.add(sends);
   }
 
@@ -151,12 +150,12 @@ public final class AckPath {
     return !awaitingLetters.isEmpty() && awaitingLetters.containsKey(position);
   }
 
-  void countAwaitedLetter(Position position, int change) {
+  public void countAwaitedLetter(Position position, int change) {
     awaitingLetters.merge(position, change, (old, by) -> old + by == 0 ? null : old + by);
   }
 
   /** Submits the batch of messages that the broker has expired or purged. */
-  void writeDropped() {
+  public void writeDropped() {
     dropped.write();
   }
 

@@ -90,7 +90,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   /** The store of a message in the broker's memory; null if no store of the adapter can have it. */
-  static DestinationStore of(MessageReference message) {
+  public static DestinationStore of(MessageReference message) {
     MessageStore store =
         message.isPersistent() && message.getRegionDestination() instanceof BaseDestination region
             ? region.getMessageStore()

@@ -2,7 +2,6 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.limit.CommitPart;
-import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.store.Position;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -4,7 +4,6 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.CommitPart;
-import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalReports;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.schema.JmsMessages;

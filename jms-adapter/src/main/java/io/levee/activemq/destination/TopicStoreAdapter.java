@@ -5,7 +5,6 @@ import io.levee.activemq.destination.LiveStatistics.SubscriptionStatistics;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.host.SelectorGuard;
-import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.MemoryCeiling;
 import io.levee.activemq.limit.Pager;
 import io.levee.activemq.limit.TopicMemory;

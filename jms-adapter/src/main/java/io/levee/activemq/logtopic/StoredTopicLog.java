@@ -1,11 +1,11 @@
 package io.levee.activemq.logtopic;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.destination.DeadLetter;
+import io.levee.activemq.deadletter.DeadLetter;
+import io.levee.activemq.destination.DeadLetterSends;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.destination.TopicStoreAdapter;
-import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.limit.RefusalReports;
 import io.levee.activemq.scheduler.FiredJob;

@@ -1,6 +1,6 @@
-package io.levee.activemq.destination;
+package io.levee.activemq.deadletter;
 
-import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.destination.DeadLetterSends;
 import io.levee.activemq.limit.InternalSend;
 import java.util.Optional;
 import org.apache.activemq.broker.region.MessageReference;

@@ -1,9 +1,10 @@
-package io.levee.activemq.destination;
+package io.levee.activemq.deadletter;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.destination.DeadLetterSends;
+import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.limit.BudgetedQueue;
-import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.Origin;
@@ -34,7 +35,7 @@ import org.slf4j.Logger;
 
 /**
  * Replaces a message that the broker gives up by its dead letter, in one commit that it shares with
- * the destination's other {@link DroppedMessages}. It runs above the plug-ins, which may send
+ * the destination's other {@code DroppedMessages}. It runs above the plug-ins, which may send
  * something else instead, or nothing.
  */
 public final class DeadLetters {

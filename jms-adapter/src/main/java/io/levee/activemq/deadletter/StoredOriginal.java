@@ -1,6 +1,7 @@
-package io.levee.activemq.destination;
+package io.levee.activemq.deadletter;
 
-import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.destination.DeadLetterSends;
+import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.schema.MessageKey;
 import io.levee.store.Bytes;
 import io.levee.store.MessageStore;

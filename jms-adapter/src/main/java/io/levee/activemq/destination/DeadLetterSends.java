@@ -1,5 +1,7 @@
-package io.levee.activemq.limit;
+package io.levee.activemq.destination;
 
+import io.levee.activemq.limit.CommitPart;
+import io.levee.activemq.limit.DerivedContext;
 import io.levee.activemq.schema.MessageKey;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;

@@ -1,12 +1,10 @@
-package io.levee.activemq.fanout;
+package io.levee.activemq.deadletter;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.StoreAccess;
-import io.levee.activemq.destination.DeadLetter;
-import io.levee.activemq.destination.DeadLetterAddresses;
+import io.levee.activemq.destination.DeadLetterSends;
 import io.levee.activemq.limit.CommitPart;
-import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.scheduler.NewJob;

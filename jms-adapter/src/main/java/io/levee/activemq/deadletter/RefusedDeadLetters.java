@@ -1,7 +1,8 @@
-package io.levee.activemq.destination;
+package io.levee.activemq.deadletter;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.destination.DestinationStore;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import java.io.IOException;

@@ -1,7 +1,7 @@
-package io.levee.activemq.destination;
+package io.levee.activemq.deadletter;
 
 import io.levee.activemq.access.StoreAccess;
-import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.destination.DeadLetterSends;
 import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
