@@ -199,8 +199,8 @@ abstract class AdapterSettings extends ArchiveSettings {
   }
 
   /**
-   * Returns the limit in bytes of each entry of {@code storeQuotas}, by a name such as {@code
-   * queue://orders.>}.
+   * Returns the limit in bytes of each entry of {@code storeQuotas} that blocks, by a name such as
+   * {@code queue://orders.>}.
    */
   public Map<String, Long> quotaLimits() {
     return QuotaRule.limits(quotaRules);

@@ -137,6 +137,11 @@ final class BrokerState implements MonitoredBroker {
   }
 
   @Override
+  public Map<String, Long> quotaDrops() {
+    return handle.quotas().drops();
+  }
+
+  @Override
   public Optional<Set<String>> pausedDestinations() {
     return handle.pausedDestinations();
   }

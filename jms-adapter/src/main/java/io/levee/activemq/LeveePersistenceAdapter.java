@@ -1,6 +1,7 @@
 package io.levee.activemq;
 
 import io.levee.activemq.admin.AdapterMBean;
+import io.levee.activemq.admin.BacklogTrimmer;
 import io.levee.activemq.admin.BranchControl;
 import io.levee.activemq.admin.BrokerEditor;
 import io.levee.activemq.admin.MonitorEndpoint;
@@ -19,6 +20,7 @@ import io.levee.activemq.lifecycle.NodeSettings;
 import io.levee.activemq.lifecycle.StartSettings;
 import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.lifecycle.StoreStart;
+import io.levee.activemq.limit.QuotaRule;
 import io.levee.activemq.limit.TemporaryLists;
 import io.levee.activemq.limit.UsageWatch;
 import io.levee.activemq.migration.FormerLimits;
@@ -45,6 +47,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
 import org.apache.activemq.broker.ConnectionContext;
@@ -325,6 +328,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     if (brokerService != null) {
       BrokerEditor.install(brokerService, handle, this::newJobSchedulers);
       handle.quotas().install(brokerService, quotaRules());
+      BacklogTrimmer.start(brokerService, handle);
     }
     usageWatch.ifPresent(UsageWatch::start);
     registerMBean();
@@ -593,6 +597,18 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   public Map<String, Long> quotaUsage() {
     return handle.quotaUsage();
+  }
+
+  /**
+   * Returns how many messages each entry of {@code storeQuotas} has dropped or dead-lettered since
+   * the store was opened. Entries that block are left out.
+   */
+  public Map<String, Long> quotaDrops() {
+    Map<String, Long> drops = handle.quotas().drops();
+    return quotaRules().stream()
+        .filter(QuotaRule::drops)
+        .map(QuotaRule::name)
+        .collect(Collectors.toUnmodifiableMap(name -> name, name -> drops.getOrDefault(name, 0L)));
   }
 
   /**

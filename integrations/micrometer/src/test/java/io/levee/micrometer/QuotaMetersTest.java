@@ -18,6 +18,18 @@ final class QuotaMetersTest {
   }
 
   @Test
+  void quotaThatDropsHasACounterAndNoGauges() {
+    Map<String, Long> drops = new HashMap<>(Map.of("queue://a", 0L));
+    new QuotaMeters(Map.of(), Map::of, () -> drops, Tags.empty()).bindTo(registry);
+    drops.put("queue://a", 7L);
+
+    assertThat(registry.getMeters()).hasSize(1);
+    assertThat(
+            registry.get("levee.quota.dropped").tag("quota", "queue://a").functionCounter().count())
+        .isEqualTo(7);
+  }
+
+  @Test
   void eachQuotaHasItsGaugesWhileTheBrokerReportsItsUse() {
     Map<String, Long> usage = new HashMap<>();
     new QuotaMeters(

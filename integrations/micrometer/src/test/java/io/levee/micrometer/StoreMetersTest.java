@@ -135,7 +135,9 @@ class StoreMetersTest {
     PauseMeters pauses = new PauseMeters(() -> Optional.of(Set.of("queue://a")), Tags.empty());
     pauses.bindTo(registry);
     pauses.refresh();
-    new QuotaMeters(Map.of("queue://orders", 1L), Map::of, Tags.empty()).bindTo(registry);
+    new QuotaMeters(
+            Map.of("queue://orders", 1L), Map::of, () -> Map.of("queue://ticks", 0L), Tags.empty())
+        .bindTo(registry);
 
     assertThat(documentedMeters())
         .isEqualTo(

@@ -61,6 +61,7 @@ final class MetricsPage {
   private boolean archived;
   private Map<String, Long> quotaLimits = Map.of();
   private Map<String, Long> quotaUsage = Map.of();
+  private Map<String, Long> quotaDrops = Map.of();
   private Page page;
   private long renderedNanos;
 
@@ -116,8 +117,10 @@ final class MetricsPage {
   private void sampleQuotas() {
     quotaUsage = broker.map(MonitoredBroker::quotaUsage).orElse(Map.of());
     Map<String, Long> limits = broker.map(MonitoredBroker::quotaLimits).orElse(Map.of());
-    if (!limits.equals(quotaLimits)) {
-      new QuotaMeters(limits, () -> quotaUsage, Tags.empty()).bindTo(registry);
+    Set<String> caps = quotaDrops.keySet();
+    quotaDrops = broker.map(MonitoredBroker::quotaDrops).orElse(Map.of());
+    if (!limits.equals(quotaLimits) || !caps.equals(quotaDrops.keySet())) {
+      new QuotaMeters(limits, () -> quotaUsage, () -> quotaDrops, Tags.empty()).bindTo(registry);
       quotaLimits = limits;
     }
   }

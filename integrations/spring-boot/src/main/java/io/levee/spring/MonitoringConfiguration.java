@@ -79,7 +79,8 @@ final class MonitoringConfiguration {
     @ConditionalOnBean(LeveePersistenceAdapter.class)
     @ConditionalOnMissingBean
     QuotaMeters leveeQuotaMeters(LeveePersistenceAdapter store) {
-      return new QuotaMeters(store.quotaLimits(), store::quotaUsage, Tags.empty());
+      return new QuotaMeters(
+          store.quotaLimits(), store::quotaUsage, store::quotaDrops, Tags.empty());
     }
 
     @Bean

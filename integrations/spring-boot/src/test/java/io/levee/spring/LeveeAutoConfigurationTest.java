@@ -239,12 +239,21 @@ final class LeveeAutoConfigurationTest {
   @Test
   @Tag("slow")
   void storeQuotasAreBoundAndHaveMeters() {
-    application("levee.store-quotas[0].queue=orders.>", "levee.store-quotas[0].limit=1mb")
+    application(
+            "levee.store-quotas[0].queue=orders.>",
+            "levee.store-quotas[0].limit=1mb",
+            "levee.store-quotas[1].queue=ticks",
+            "levee.store-quotas[1].max-messages=1",
+            "levee.store-quotas[1].when-full=drop_oldest")
         .run(context -> {
           context.getBean(JmsTemplate.class).convertAndSend("orders.eu", "3 apples");
           MeterRegistry meters = context.getBean(MeterRegistry.class);
           assertThat(meters.get("levee.quota.limit").gauge().value()).isEqualTo(1 << 20);
           assertThat(meters.get("levee.quota.used").gauge().value()).isPositive();
+
+          context.getBean(JmsTemplate.class).convertAndSend("ticks", "old");
+          context.getBean(JmsTemplate.class).convertAndSend("ticks", "new");
+          await().until(() -> meters.get("levee.quota.dropped").functionCounter().count() == 1);
         });
   }
 

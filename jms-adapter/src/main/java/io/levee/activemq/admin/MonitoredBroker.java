@@ -72,6 +72,11 @@ public interface MonitoredBroker {
     return Map.of();
   }
 
+  /** How many messages each quota that drops has dropped. Never blocks. */
+  default Map<String, Long> quotaDrops() {
+    return Map.of();
+  }
+
   /** What damaged messages have paused; no set while the store is closed. Never blocks. */
   default Optional<Set<String>> pausedDestinations() {
     return Optional.empty();

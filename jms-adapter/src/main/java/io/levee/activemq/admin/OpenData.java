@@ -103,7 +103,9 @@ public final class OpenData {
                   STRING,
                   "The entry again if its limit is shared, otherwise one destination"),
               new Column("usedBytes", LONG, "Size of the stored headers and bodies"),
-              new Column("limitBytes", LONG, "The limit")));
+              new Column("limitBytes", LONG, "The limit, if it has one in bytes"),
+              new Column("maxMessages", LONG, "The limit, if it has one in messages"),
+              new Column("dropped", LONG, "Number of messages dropped or dead-lettered")));
 
   private OpenData() {}
 
@@ -161,7 +163,14 @@ public final class OpenData {
     Stream<Object[]> rows =
         uses.stream()
             .map(use ->
-                new Object[] {use.quota(), use.destinations(), use.usedBytes(), use.limitBytes()});
+                new Object[] {
+                  use.rule().name(),
+                  use.destinations(),
+                  use.usedBytes(),
+                  use.rule().limitBytes(),
+                  use.rule().maxMessages(),
+                  use.dropped()
+                });
     return QUOTA.table("Quotas", rows, "quota", "destinations");
   }
 }

@@ -1,5 +1,7 @@
 package io.levee.activemq.admin;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.levee.activemq.admin.EditTransaction.Route;
 import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.destination.TopicStoreAdapter;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
@@ -115,11 +118,61 @@ final class TopicEditor {
     }
     DurableTopicSubscription subscription = known.get();
     synchronized (CursorMembers.pendingLock(subscription)) {
-      Set<MessageIdentity> gone = Set.copyOf(settle(name, edits, dispatched(subscription)));
-      PrivateMembers.persistent(subscription, topic).ifPresent(cursor -> drop(cursor, gone));
-      subscription.getSubscriptionStatistics().getDequeues().add(gone.size());
-      topic.getDestinationStatistics().getDequeues().add(gone.size());
+      forget(subscription, Set.copyOf(settle(name, edits, dispatched(subscription))));
     }
+  }
+
+  /** Settles messages for a subscription, or leaves those pending that it cannot. */
+  interface Settlement {
+    void settle(List<StoredMessage> messages) throws IOException;
+  }
+
+  /**
+   * Takes those of {@code messages} that the subscription has counted and not dispatched, and
+   * returns them. They are in the order of the store.
+   */
+  List<StoredMessage> takeWaiting(
+      DurableTopicSubscription subscription, List<StoredMessage> messages, Settlement settlement)
+      throws IOException {
+    Bytes name = JmsSubscriptions.name(subscription.getSubscriptionKey());
+    synchronized (CursorMembers.pendingLock(subscription)) {
+      Set<MessageIdentity> dispatched = dispatched(subscription).keySet();
+      Set<Position> uncounted = Set.copyOf(store.undispatched());
+      List<StoredMessage> taken = new ArrayList<>(messages);
+      taken.removeIf(each ->
+          dispatched.contains(each.identity().orElseThrow())
+              || uncounted.contains(each.position()));
+      taken.removeIf(stillPending(name, taken).negate());
+      if (taken.isEmpty()) {
+        return taken;
+      }
+      try {
+        settlement.settle(taken);
+      } finally {
+        taken.removeIf(stillPending(name, taken));
+        forget(subscription, taken.stream().flatMap(it -> it.identity().stream()).collect(toSet()));
+      }
+      return taken;
+    }
+  }
+
+  private Predicate<StoredMessage> stillPending(Bytes name, List<StoredMessage> messages)
+      throws IOException {
+    Set<Position> pending = new HashSet<>();
+    if (!messages.isEmpty()) {
+      long last = messages.getLast().position().sequence();
+      LaneScan scan = store.pending(name, messages.getFirst().position().sequence() - 1);
+      while (scan.advance(messages.size()) && scan.current().position().sequence() <= last) {
+        pending.add(scan.current().position());
+      }
+    }
+    return each -> pending.contains(each.position());
+  }
+
+  private void forget(DurableTopicSubscription subscription, Set<MessageIdentity> gone) {
+    PrivateMembers.persistent(subscription, topic).ifPresent(cursor -> drop(cursor, gone));
+    subscription.getSubscriptionStatistics().getDequeues().add(gone.size());
+    topic.getDestinationStatistics().getDequeues().add(gone.size());
   }
 
   /** The subscriptions that have dispatched a message which {@code edits} would take from them. */

@@ -7,6 +7,7 @@ import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.limit.MemoryCeiling;
 import io.levee.activemq.limit.Pager;
+import io.levee.activemq.limit.QuotaCap;
 import io.levee.activemq.schema.HeaderIds;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.PriorityBand;
@@ -255,6 +256,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     session.limits().requireSize(message);
     session.sequence().cover(message.getMessageId());
     mark(message);
+    QuotaCap.countSend(storeDestination(), message.getSize());
   }
 
   @Override

@@ -372,6 +372,11 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     ceiling.page(() -> cursor.pageIn(after -> pending(name, after), wanted, listener, delivery));
   }
 
+  /** The stored messages that the topic has yet to give to its subscriptions. */
+  public List<Position> undispatched() {
+    return undispatched.stored();
+  }
+
   /** What a subscription waits for behind the message of the sequence {@code after}. */
   public LaneScan pending(Bytes subscription, long after) {
     return new LaneScan(

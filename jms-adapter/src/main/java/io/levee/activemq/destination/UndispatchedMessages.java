@@ -1,5 +1,6 @@
 package io.levee.activemq.destination;
 
+import io.levee.store.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +91,15 @@ final class UndispatchedMessages {
         resumptions.add(() -> IMMEDIATE_DISPATCH.resume(all));
       }
     }
+  }
+
+  /** The positions of those that are stored already. */
+  synchronized List<Position> stored() {
+    return pagedInBy.keySet().stream()
+        .map(MessageId::getEntryLocator)
+        .filter(Position.class::isInstance)
+        .map(Position.class::cast)
+        .toList();
   }
 
   private void dispatched(MessageId id) {

@@ -3,6 +3,7 @@ package io.levee.activemq.fanout;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.limit.DestinationSettings;
+import io.levee.activemq.limit.StoreQuotas;
 import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.store.CommitDurability;
@@ -112,6 +113,10 @@ public final class FanOuts {
    */
   public static ConnectionContext outside(ConnectionContext context) {
     return context instanceof FanOut.FanOutContext inside ? inside.outside() : context;
+  }
+
+  StoreQuotas quotas() {
+    return store.quotas();
   }
 
   /** Begins an attempt of a send that arrived, or was due, at {@code sinceMillis}. */

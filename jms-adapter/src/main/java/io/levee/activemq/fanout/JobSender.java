@@ -64,7 +64,7 @@ final class JobSender extends BrokerFilter {
     if (job.isEmpty()) { // a side effect of the job's message, such as a dead letter
       super.send(producer, message);
     } else if (job.get().delivery().tryBegin(line(job.get(), message))) {
-      send(job.get(), producer, message);
+      fanOuts.quotas().sendJob(() -> send(job.get(), producer, message));
     }
   }
 

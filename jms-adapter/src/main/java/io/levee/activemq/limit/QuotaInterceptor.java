@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.Broker;
@@ -48,13 +50,26 @@ final class QuotaInterceptor implements DestinationInterceptor {
 
   private final Map<ActiveMQDestination, Topic> topics = new ConcurrentHashMap<>();
 
+  /** For the rules that drop, with the keys of {@link #accounts}. */
+  final Map<Object, QuotaCap> caps = new ConcurrentHashMap<>();
+
+  final Map<io.levee.store.Destination, QuotaCap> capped = new ConcurrentHashMap<>();
+
+  /** By the rule's name, because the count must outlast a destination. */
+  final Map<String, LongAdder> dropped = new ConcurrentHashMap<>();
+
+  final Semaphore wakeUps = new Semaphore(0);
+
   QuotaInterceptor(BrokerService broker, StoreAccess store, List<QuotaRule> rules) {
     this.broker = broker;
     this.store = store;
     this.rules = rules;
     rules.stream()
-        .filter(rule -> !rule.perDestination())
+        .filter(rule -> !rule.perDestination() && !rule.drops())
         .forEach(rule -> accounts.put(rule.name(), new QuotaAccount(rule, rule.name())));
+    rules.stream()
+        .filter(QuotaRule::drops)
+        .forEach(rule -> dropped.put(rule.name(), new LongAdder()));
   }
 
   /** Does nothing until the broker has its regions, and with them its default interceptors. */
@@ -108,6 +123,10 @@ final class QuotaInterceptor implements DestinationInterceptor {
           destination.getClass());
       return destination;
     }
+    if (rule.get().drops()) {
+      addToCap(rule.get(), name);
+      return destination;
+    }
     QuotaUsage usage =
         new QuotaUsage(
             broker, base.get(), members.computeIfAbsent(name, _ -> join(rule.get(), name)));
@@ -154,11 +173,24 @@ final class QuotaInterceptor implements DestinationInterceptor {
         rule.perDestination()
             ? accounts.computeIfAbsent(name, _ -> new QuotaAccount(rule, name.getQualifiedName()))
             : accounts.get(rule.name());
-    io.levee.store.Destination storeDestination =
-        name.isQueue()
-            ? io.levee.store.Destination.queue(name.getPhysicalName())
-            : io.levee.store.Destination.topic(name.getPhysicalName());
+    io.levee.store.Destination storeDestination = inStore(name);
     return account.add(() -> storedBytes(storeDestination));
+  }
+
+  private void addToCap(QuotaRule rule, ActiveMQDestination name) {
+    String label = rule.perDestination() ? name.getQualifiedName() : rule.name();
+    QuotaCap cap =
+        caps.computeIfAbsent(
+            rule.perDestination() ? name : label,
+            _ -> new QuotaCap(rule, label, wakeUps, dropped.get(rule.name())));
+    cap.members().add(inStore(name));
+    capped.put(inStore(name), cap);
+  }
+
+  private static io.levee.store.Destination inStore(ActiveMQDestination name) {
+    return name.isQueue()
+        ? io.levee.store.Destination.queue(name.getPhysicalName())
+        : io.levee.store.Destination.topic(name.getPhysicalName());
   }
 
   /** Returns 0 if the store has failed, so that the send goes on and reports the failure. */
@@ -180,6 +212,11 @@ final class QuotaInterceptor implements DestinationInterceptor {
     ActiveMQDestination name = destination.getActiveMQDestination();
     accounts.remove(name);
     topics.remove(name);
+    caps.remove(name);
+    QuotaCap cap = destination.getMessageStore() == null ? null : capped.remove(inStore(name));
+    if (cap != null) {
+      cap.members().remove(inStore(name));
+    }
     QuotaAccount.Member member = members.remove(name);
     if (member != null) {
       member.remove();

@@ -22,16 +22,34 @@ import org.slf4j.LoggerFactory;
  * One entry of {@code storeQuotas}.
  *
  * @param patterns the names and wildcards that it covers
+ * @param limitBytes null if it drops only by count
+ * @param maxMessages null if it has no such limit
  * @param perDestination whether each destination has the whole limit to itself
  */
 public record QuotaRule(
-    List<ActiveMQDestination> patterns, long limitBytes, boolean perDestination) {
+    List<ActiveMQDestination> patterns,
+    Long limitBytes,
+    Long maxMessages,
+    WhenFull whenFull,
+    boolean perDestination) {
+
+  /** What happens at the limit. */
+  public enum WhenFull {
+    BLOCK,
+    DROP_OLDEST,
+    DEAD_LETTER_OLDEST
+  }
 
   /**
    * Validates an entry. {@code queues} and {@code topics} are comma-separated patterns, or null.
    */
   public static QuotaRule parse(
-      String queues, String topics, long limitBytes, boolean perDestination) {
+      String queues,
+      String topics,
+      Long limitBytes,
+      Long maxMessages,
+      WhenFull whenFull,
+      boolean perDestination) {
     List<ActiveMQDestination> patterns = new ArrayList<>();
     names("queue", queues).forEach(name -> patterns.add(new ActiveMQQueue(name)));
     names("topic", topics).forEach(name -> patterns.add(new ActiveMQTopic(name)));
@@ -39,13 +57,34 @@ public record QuotaRule(
       throw BadProperty.of(
           "storeQuotas: an entry names no destination. Set its queue or topic, such as orders.>");
     }
-    QuotaRule rule = new QuotaRule(List.copyOf(patterns), limitBytes, perDestination);
-    if (limitBytes <= 0) {
+    QuotaRule rule =
+        new QuotaRule(List.copyOf(patterns), limitBytes, maxMessages, whenFull, perDestination);
+    if (maxMessages != null && (maxMessages <= 0 || !rule.drops())) {
       throw BadProperty.of(
-          "storeQuotas: the entry for %s needs a limit above 0, such as 2gb."
-              .formatted(rule.name()));
+          ("storeQuotas: the entry for %s has maxMessages=%d. Remove that, or set it above 0 and"
+                  + " set whenFull to drop_oldest or dead_letter_oldest.")
+              .formatted(rule.name(), maxMessages));
+    }
+    if (limitBytes == null ? maxMessages == null : limitBytes <= 0) {
+      throw BadProperty.of(
+          "storeQuotas: the entry for %s needs a limit above 0, such as 2gb%s."
+              .formatted(rule.name(), rule.drops() ? ", or only maxMessages" : ""));
     }
     return rule;
+  }
+
+  public boolean drops() {
+    return whenFull != WhenFull.BLOCK;
+  }
+
+  public boolean deadLetters() {
+    return whenFull == WhenFull.DEAD_LETTER_OLDEST;
+  }
+
+  /** Whether a backlog must lose its oldest message. The newest stays, however large it is. */
+  public boolean isExceededBy(QuotaCap.Size backlog) {
+    return (maxMessages != null && backlog.messages() > maxMessages)
+        || (limitBytes != null && backlog.bytes() > limitBytes && backlog.messages() > 1);
   }
 
   private static List<String> names(String property, String list) {
@@ -123,9 +162,10 @@ public record QuotaRule(
         .collect(Collectors.joining());
   }
 
-  /** The limit of each rule, by its name. */
+  /** The limit of each rule that blocks, by its name. */
   public static Map<String, Long> limits(List<QuotaRule> rules) {
     return rules.stream()
+        .filter(rule -> !rule.drops())
         .collect(Collectors.toUnmodifiableMap(QuotaRule::name, QuotaRule::limitBytes));
   }
 

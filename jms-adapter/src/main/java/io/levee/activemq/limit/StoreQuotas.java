@@ -6,6 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
@@ -17,10 +20,9 @@ public final class StoreQuotas {
   /**
    * The use of one limit.
    *
-   * @param quota the name of the rule
-   * @param destinations the same for a shared limit, and otherwise one destination
+   * @param destinations the rule's name for a shared limit, and otherwise one destination
    */
-  public record Use(String quota, String destinations, long usedBytes, long limitBytes) {}
+  public record Use(QuotaRule rule, String destinations, long usedBytes, long dropped) {}
 
   /** The rest of a send's way through the broker. */
   public interface Send {
@@ -77,10 +79,38 @@ public final class StoreQuotas {
   public void send(ProducerBrokerExchange producer, Message message, Send send) throws Exception {
     Optional<QuotaInterceptor> quotas = installed;
     if (quotas.isPresent()) {
-      quotas.get().send(producer, message, send);
+      QuotaCap.pace(
+          quotas.get().capped,
+          producer.getConnectionContext().getConnection() != null,
+          () -> quotas.get().send(producer, message, send));
     } else {
       send.run();
     }
+  }
+
+  /** Runs the send of a scheduled job, which waits for no quota that blocks. */
+  public void sendJob(Send send) throws Exception {
+    QuotaCap.pace(installed.map(quotas -> quotas.capped).orElse(Map.of()), true, send);
+  }
+
+  /** The limits that drop messages. */
+  public List<QuotaCap> caps() {
+    return installed.map(quotas -> List.copyOf(quotas.caps.values())).orElse(List.of());
+  }
+
+  /** Waits until a sender is far ahead of one of the {@link #caps}, or the time is over. */
+  public void awaitSends(long nanos) throws InterruptedException {
+    Semaphore wakeUps = installed.map(quotas -> quotas.wakeUps).orElseGet(() -> new Semaphore(0));
+    if (wakeUps.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+      wakeUps.drainPermits();
+    }
+  }
+
+  /** Returns how many messages each rule that drops has dropped, by its name. */
+  public Map<String, Long> drops() {
+    Map<String, Long> drops = new HashMap<>();
+    installed.ifPresent(all -> all.dropped.forEach((name, sum) -> drops.put(name, sum.sum())));
+    return Collections.unmodifiableMap(drops);
   }
 
   /** Recounts all quotas, logs those that are newly reached, and returns whether any is reached. */
@@ -94,14 +124,14 @@ public final class StoreQuotas {
 
   /** Returns the current use of each shared limit, and of each destination with its own. */
   public List<Use> uses() {
-    return accounts().stream()
-        .map(each ->
-            new Use(
-                each.rule().name(), each.destinations(), each.recount(), each.rule().limitBytes()))
+    return Stream.concat(
+            accounts().stream()
+                .map(each -> new Use(each.rule(), each.destinations(), each.recount(), 0)),
+            caps().stream().map(QuotaCap::use))
         .toList();
   }
 
-  /** Returns the limit of each installed rule, by its name. */
+  /** Returns the limit of each installed rule that blocks, by its name. */
   public Map<String, Long> limits() {
     return QuotaRule.limits(installed.map(QuotaInterceptor::rules).orElse(List.of()));
   }
@@ -110,7 +140,7 @@ public final class StoreQuotas {
   public Map<String, Long> highestUses() {
     Map<String, Long> highest = new HashMap<>();
     limits().keySet().forEach(name -> highest.put(name, 0L));
-    uses().forEach(use -> highest.merge(use.quota(), use.usedBytes(), Math::max));
+    accounts().forEach(each -> highest.merge(each.rule().name(), each.recount(), Math::max));
     return Collections.unmodifiableMap(highest);
   }
 

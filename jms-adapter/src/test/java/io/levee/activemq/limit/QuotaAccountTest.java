@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 final class QuotaAccountTest {
 
   private final QuotaAccount account =
-      new QuotaAccount(QuotaRule.parse("counted.>", null, 100, false), "queue://counted.>");
+      new QuotaAccount(
+          QuotaRule.parse("counted.>", null, 100L, null, QuotaRule.WhenFull.BLOCK, false),
+          "queue://counted.>");
   private final AtomicLong bytes = new AtomicLong();
   private final QuotaAccount.Member member = account.add(bytes::get);
 

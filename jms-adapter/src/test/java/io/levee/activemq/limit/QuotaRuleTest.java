@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.Logged;
 import io.levee.activemq.StoreQuota;
+import io.levee.activemq.limit.QuotaRule.WhenFull;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,7 +25,7 @@ final class QuotaRuleTest {
   private final List<QuotaRule> rules =
       new ArrayList<>(
           Stream.of(">", "*.eu", "a.>", "a.*", "a.b", "a", "x, y.*")
-              .map(queues -> QuotaRule.parse(queues, null, 1, false))
+              .map(queues -> QuotaRule.parse(queues, null, 1L, null, WhenFull.BLOCK, false))
               .toList());
 
   private static void configure(StoreQuota... quotas) {
@@ -80,8 +81,25 @@ final class QuotaRuleTest {
   }
 
   @Test
+  void contradictoryCapsAreRefused() {
+    StoreQuota quota = new StoreQuota();
+    quota.setQueue("a");
+    assertThatThrownBy(() -> quota.setWhenFull("drop"))
+        .hasMessage("whenFull must be one of block, drop_oldest, dead_letter_oldest, not 'drop'");
+    quota.setWhenFull("drop_oldest");
+    assertThatThrownBy(() -> configure(quota)).hasMessageEndingWith("or only maxMessages.");
+    quota.setMaxMessages(0);
+    assertThatThrownBy(() -> configure(quota)).hasMessageContaining("queue://a has maxMessages=0");
+    quota.setMaxMessages(5);
+    configure(quota);
+    quota.setWhenFull("block");
+    assertThatThrownBy(() -> configure(quota)).hasMessageContaining("set whenFull to drop_oldest");
+  }
+
+  @Test
   void prefixIsOptional() {
-    assertThat(QuotaRule.parse("queue://a.>, b", "topic://c", 1, false).name())
+    assertThat(
+            QuotaRule.parse("queue://a.>, b", "topic://c", 1L, null, WhenFull.BLOCK, false).name())
         .isEqualTo("queue://a.>,queue://b,topic://c");
   }
 
