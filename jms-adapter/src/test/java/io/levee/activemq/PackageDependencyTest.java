@@ -73,6 +73,7 @@ final class PackageDependencyTest {
             "limit",
             "transaction",
             "destination",
+            "queue",
             "lookahead",
             "deadletter",
             "failover",

@@ -7,6 +7,7 @@ import io.levee.activemq.host.SelectorGuard;
 import io.levee.activemq.limit.BudgetedQueue;
 import io.levee.activemq.lookahead.GroupOwners;
 import io.levee.activemq.lookahead.Lookahead;
+import io.levee.activemq.queue.Browsers;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.transaction.PreparedBranches;
 import io.levee.leveldb.edit.Subject;
@@ -35,6 +36,7 @@ import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.broker.region.group.MessageGroupMapFactory;
+import org.apache.activemq.broker.util.InsertionCountList;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
@@ -44,11 +46,12 @@ import org.apache.activemq.command.MessageId;
  * memory does, and its copy repeats and recounts every earlier page. Its move is also a send and a
  * removal, with a commit each.
  */
-final class EditableQueue extends BudgetedQueue {
+final class EditableQueue extends BudgetedQueue implements Browsers.Memory {
 
   final QueueStoreAdapter stored;
   private final Lookahead lookahead;
   private final boolean looksAhead;
+  private final Browsers browsers;
 
   EditableQueue(
       BrokerService broker,
@@ -61,6 +64,7 @@ final class EditableQueue extends BudgetedQueue {
     this.stored = stored;
     this.looksAhead = looksAhead;
     this.lookahead = new Lookahead(this, paging(), stored, this::assignMessageGroup);
+    this.browsers = new Browsers(this, stored, this);
     this.dispatchPendingList = lookahead.page();
   }
 
@@ -78,13 +82,29 @@ final class EditableQueue extends BudgetedQueue {
   @Override
   public void addSubscription(ConnectionContext context, Subscription consumer) throws Exception {
     SelectorGuard.install(consumer);
-    super.addSubscription(context, consumer);
+    if (!browsers.add(context, consumer)) {
+      super.addSubscription(context, consumer);
+    }
+  }
+
+  @Override
+  public void removeSubscription(ConnectionContext context, Subscription consumer, long delivered)
+      throws Exception {
+    if (!browsers.remove(context, consumer)) {
+      super.removeSubscription(context, consumer, delivered);
+    }
+  }
+
+  @Override
+  public boolean canGC() {
+    return super.canGC() && browsers.all().isEmpty();
   }
 
   /** Guards a selector that JMX has replaced, also for a selector-aware virtual topic. */
   @Override
   public List<Subscription> getConsumers() {
     List<Subscription> all = super.getConsumers();
+    all.addAll(browsers.all());
     all.forEach(SelectorGuard::install);
     return all;
   }
@@ -149,6 +169,10 @@ final class EditableQueue extends BudgetedQueue {
    */
   @Override
   public void doBrowse(List<Message> browsed, int max) {
+    if (!(browsed instanceof InsertionCountList)) { // only the expiry scan discards its result
+      browsers.browse(browsed, max);
+      return;
+    }
     super.doBrowse(browsed, max);
     Lock lock = CursorMembers.dispatchLock(this);
     lock.lock();
@@ -251,7 +275,7 @@ final class EditableQueue extends BudgetedQueue {
     synchronized (paging()) {
       pagedIn().stream().filter(each -> !each.isDropped()).forEach(counter);
       find(
-          messages instanceof StoreQueueCursor both ? both.getNonPersistent() : messages,
+          unstored(),
           each -> {
             counter.accept(each);
             return false; // they need not fit into the heap
@@ -265,12 +289,24 @@ final class EditableQueue extends BudgetedQueue {
     return !message.isPersistent() && message.getMessageId().getBrokerSequenceId() < beforeSequence;
   }
 
+  @Override
+  public PendingMessageCursor unstored() {
+    return messages instanceof StoreQueueCursor both ? both.getNonPersistent() : messages;
+  }
+
   /** As {@link CursorScan#find}, for a part of this queue's cursor. */
-  List<Message> find(PendingMessageCursor part, Predicate<Message> wanted, long bytes) {
+  @Override
+  public List<Message> find(PendingMessageCursor part, Predicate<Message> wanted, long bytes) {
     return locked(CursorMembers.cursorLock(this), () -> CursorScan.find(part, wanted, bytes));
   }
 
-  List<MessageReference> pagedIn() {
+  @Override
+  public MessageReference pagedIn(MessageId id) {
+    return locked(CursorMembers.pagedInLock(this), () -> CursorMembers.pagedIn(this).get(id));
+  }
+
+  @Override
+  public List<MessageReference> pagedIn() {
     synchronized (paging()) {
       return locked(
           CursorMembers.pagedInLock(this), () -> List.copyOf(CursorMembers.pagedIn(this).values()));
@@ -285,7 +321,8 @@ final class EditableQueue extends BudgetedQueue {
   }
 
   /** Every message that has been sent so far has a lower broker sequence number. */
-  long nextSequence() {
+  @Override
+  public long nextSequence() {
     return getDestinationSequenceId();
   }
 

@@ -61,6 +61,9 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   /** The sequence assigned to a duplicate, which tells the broker not to dispatch it. */
   public static final long SEQUENCE_OF_DUPLICATE = -1L;
 
+  /** The data locator of a browser's copy, which is no delivery. */
+  public static final Object BROWSED = new Object();
+
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   protected static final Page<StoredMessage> NOTHING = new Page<>(List.of(), false);
@@ -272,6 +275,9 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   @Override
   public final void updateMessage(Message message) throws IOException {
+    if (BROWSED.equals(message.getMessageId().getDataLocator())) {
+      return; // persistJMSRedelivered would flag it
+    }
     Optional<StoredMessage> stored = find(message.getMessageId());
     if (stored.isEmpty()) {
       if (!wasStored(message.getMessageId())) {

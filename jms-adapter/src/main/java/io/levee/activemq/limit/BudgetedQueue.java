@@ -1,6 +1,5 @@
 package io.levee.activemq.limit;
 
-import io.levee.activemq.access.PlainLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +15,6 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.store.MessageStore;
-import org.slf4j.Logger;
 
 /**
  * ActiveMQ's periodic scan for expired messages leaves 400 messages of every queue in memory. Above
@@ -24,8 +22,6 @@ import org.slf4j.Logger;
  * them. If the first scan after a start would fill the memory, it is postponed as a whole.
  */
 public abstract class BudgetedQueue extends Queue {
-
-  private static final Logger WARNINGS = PlainLogger.of(MemoryCeiling.class);
 
   private final Object paging = new Object();
   private volatile Thread scanner;
@@ -132,19 +128,6 @@ public abstract class BudgetedQueue extends Queue {
 
   @Override
   public void doBrowse(List<Message> browsed, int max) {
-    if (!(browsed instanceof InsertionCountList)) { // only the scan discards what it browses
-      super.doBrowse(browsed, max);
-      long wanted = Math.min(max, destinationStatistics.getMessages().getCount());
-      if (browsed.size() < wanted && memoryUsage.isFull()) {
-        WARNINGS.warn(
-            "A browse of {} shows only {} of {} messages, because memoryUsage is full. Use 'levee"
-                + " browse' to see the rest.",
-            destination,
-            browsed.size(),
-            wanted);
-      }
-      return;
-    }
     scanWouldFill = waitsForTheDrain();
     scanner = Thread.currentThread();
     try {

@@ -158,7 +158,7 @@ public final class Lookahead implements Shortcut {
       // A dispatch also reports slow consumers, and serves those that withRoom leaves out.
       long others =
           queue.getConsumers().stream()
-              .filter(each -> each.isFull() ? !each.isSlowConsumer() : !each.isBrowser())
+              .filter(each -> !each.isBrowser() && !(each.isFull() && each.isSlowConsumer()))
               .count();
       return !withRoom.isEmpty()
               && withRoom.size() == others

@@ -8,6 +8,7 @@ import static io.levee.Jms.receiveMessages;
 import static io.levee.Jms.started;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -38,8 +39,11 @@ import jakarta.jms.XASession;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
@@ -190,6 +194,26 @@ final class DamagedMessageTest {
     assertThat(exported.status()).as("%s", exported).isEqualTo(damage.equals("header") ? 0 : 1);
     Levee.Result purged = Levee.run("purge", store(), "dlc://damaged", "--online", "--yes");
     assertThat(purged.text()).as("%s", purged).contains("1 message");
+  }
+
+  @Test
+  void aBrowseReportsTheDamagedMessageThatEndsIt() throws Exception {
+    broker.start();
+    send(ORDERS, 0, 5);
+    restartWithDamage(3);
+    Connection connection = broker.connect("");
+    CompletableFuture<JMSException> reported = new CompletableFuture<>();
+    connection.setExceptionListener(reported::complete);
+
+    Enumeration<?> shown = connection.createSession().createBrowser(ORDERS).getEnumeration();
+
+    assertThat(Collections.list(shown)).hasSize(3);
+    assertThat(reported.get()).hasMessageContaining("has failed after 3 messages");
+    assertThatIllegalStateException()
+        .isThrownBy(broker.service().getDestination(ORDERS)::browse)
+        .withMessageContaining("has failed after 3 messages");
+    assertThat(receive(connection.createSession().createConsumer(ORDERS), 3))
+        .isEqualTo(numbers(0, 3));
   }
 
   private void truncateHeaderOfSecond() {

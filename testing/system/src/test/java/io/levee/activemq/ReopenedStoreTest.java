@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.Jms;
+import io.levee.Pages;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.engine.Durability;
@@ -279,7 +280,7 @@ final class ReopenedStoreTest extends ReopeningCase {
     send("second");
     failUnnoticed();
 
-    queue.browse(); // as the expiry scan does
+    Pages.pageIn(queue, 400);
 
     awaitReopened();
     MessageConsumer consumer = session(Session.AUTO_ACKNOWLEDGE).createConsumer(QUEUE);

@@ -3,6 +3,7 @@ package io.levee.activemq.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Pages;
 import io.levee.system.TestBroker;
 import jakarta.jms.Session;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ final class ExpiryWhileParkedTest {
     session = broker.connect("").createSession();
     session.createProducer(ORDERS).send(session.createTextMessage("order"));
     assertThat(queue(ORDERS).moveMatchingMessagesTo(admin(), "", PARKED)).isOne();
-    queue(PARKED).browse()[0].setExpiration(1); // the queue's own copy, so no clock is involved
+    Pages.own(queue(PARKED)).getFirst().setExpiration(1); // so that no clock is involved
     queue(PARKED).browse();
     await().until(() -> queue(DLQ).getDestinationStatistics().getMessages().getCount() == 1);
     assertThat(retry(DLQ)).isOne();
@@ -41,7 +42,7 @@ final class ExpiryWhileParkedTest {
 
   @Test
   void theRetryIsDispatchedAlsoIfItIsPagedInBeforeAConsumerComes() throws Exception {
-    assertThat(queue(PARKED).browse()).hasSize(1);
+    assertThat(Pages.own(queue(PARKED))).hasSize(1);
 
     assertThat(session.createConsumer(PARKED).receive(60_000)).isNotNull();
   }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.Pages;
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.limit.TemporaryLists;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -169,8 +171,7 @@ final class JmxOperationsTest extends FaultCase {
   void aMoveThatFailsAtItsCommitKeepsTheOrder(Backlog kind) throws Exception {
     QueueViewMBean queue = fill(kind);
     Queue region = (Queue) broker.getDestination(QUEUE);
-    region.setMaxBrowsePageSize(20);
-    region.browse();
+    Pages.pageIn(region, 20);
 
     for (int first : new int[] {2, 100, 800}) {
       failToMove(queue, first, first + 2, first + 4);
@@ -246,8 +247,7 @@ final class JmxOperationsTest extends FaultCase {
   private QueueViewMBean fillAndPageIn() throws Exception {
     QueueViewMBean queue = fill(Backlog.CACHED);
     Queue region = (Queue) broker.getDestination(QUEUE);
-    region.setMaxBrowsePageSize(100);
-    region.browse();
+    Pages.pageIn(region, 100);
     return queue;
   }
 
@@ -289,10 +289,9 @@ final class JmxOperationsTest extends FaultCase {
   void aMoveTakesTheOldestInOrderWhileTheQueuePagesIn(Backlog kind) throws Exception {
     QueueViewMBean queue = fill(kind);
     Queue region = (Queue) broker.getDestination(QUEUE);
-    region.setMaxBrowsePageSize(100);
-    region.browse();
+    Pages.pageIn(region, 100);
     for (int n : new int[] {50, 300, 500}) {
-      beforeSend.put(n, region::browse);
+      beforeSend.put(n, Executors.callable(() -> Pages.pageIn(region, 100)));
     }
 
     assertThat(queue.moveMatchingMessagesTo("", "target", 700)).isEqualTo(700);

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.Pages;
 import io.levee.activemq.PowerCutCase;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -338,7 +339,7 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     begin();
     sendAll(QUEUE, 300, 0);
     Queue queue = (Queue) broker.getDestination(QUEUE);
-    for (org.apache.activemq.command.Message cached : queue.browse()) {
+    for (org.apache.activemq.command.Message cached : Pages.own(queue)) {
       cached.setExpiration(1);
     }
 
@@ -509,7 +510,7 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     }
     begin(strategy);
     sendAll(QUEUE, 2, 0);
-    for (org.apache.activemq.command.Message cached : broker.getDestination(QUEUE).browse()) {
+    for (org.apache.activemq.command.Message cached : Pages.own(broker.getDestination(QUEUE))) {
       cached.setExpiration(1);
     }
 

@@ -2,6 +2,7 @@ package io.levee.activemq.destination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.Pages;
 import io.levee.activemq.PowerCutCase;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Message;
@@ -96,7 +97,7 @@ final class DeadLetterSyncTest extends PowerCutCase {
     for (int i = 0; i < count; i++) {
       producer.send(session.createTextMessage("m" + i), mode, Message.DEFAULT_PRIORITY, 0);
     }
-    for (org.apache.activemq.command.Message cached : broker.getDestination(QUEUE).browse()) {
+    for (org.apache.activemq.command.Message cached : Pages.own(broker.getDestination(QUEUE))) {
       cached.setExpiration(1);
     }
   }

@@ -3,6 +3,7 @@ package io.levee.activemq.limit;
 import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.Pages;
 import io.levee.activemq.host.PrivateMembers;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
@@ -126,11 +127,10 @@ final class MemoryCeilingTest extends MemoryCase {
         }
       }
     }
-    assertThat(memoryPercent()).isBetween(100, 110);
+    assertThat(memoryPercent()).isZero();
 
     work(consumed);
     acknowledge(2);
-    until(() -> memoryPercent() <= 110);
     region((ActiveMQQueue) purged).purge();
 
     assertThat(broker.getDestination(purged).getMessageStore().getMessageCount()).isZero();
@@ -172,7 +172,7 @@ final class MemoryCeilingTest extends MemoryCase {
     publish(QUEUE, 0, 60);
     ActiveMQDestination first = backlog(durable, "first", 150);
     ActiveMQDestination second = backlog(durable, "second", 150);
-    assertThat(region(QUEUE).browse()).hasSize(60); // which stay in memory
+    Pages.pageIn(region(QUEUE), 60);
 
     work(first);
     work(second);
@@ -233,16 +233,16 @@ final class MemoryCeilingTest extends MemoryCase {
   }
 
   @Test
-  void aBrowseThatEndsEarlyNamesTheCommandThatShowsTheRest() throws Exception {
+  void aBrowseThatEndsEarlyWarns() throws Exception {
     startUncached();
     ActiveMQQueue whole = (ActiveMQQueue) backlog(false, "whole", 50, 52);
-    ActiveMQQueue cut = (ActiveMQQueue) backlog(false, "cut", 40, 40, 40);
+    ActiveMQQueue cut = (ActiveMQQueue) backlog(false, "cut", 60, 60, 60);
 
     assertThat(region(whole).browse()).hasSize(2);
     assertThat(log.has("A browse of")).isFalse();
-    assertThat(region(cut).browse()).hasSizeLessThan(3);
+    assertThat(region(cut).browse()).hasSize(2);
 
-    assertThat(log.has("of 3 messages, because memoryUsage is full. Use 'levee browse'")).isTrue();
+    assertThat(log.has("shows only the first 2 messages")).isTrue();
   }
 
   @Test

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
+import io.levee.Pages;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.StoreQuota;
 import io.levee.activemq.destination.DestinationStore;
@@ -112,7 +113,6 @@ final class OnlineBrokerEditTest {
 
   private void fill(Backlog backlog) throws Exception {
     PolicyEntry policy = new PolicyEntry();
-    policy.setMaxBrowsePageSize(100);
     policy.setMaxPageSize(100);
     policy.setProducerFlowControl(false);
     policy.setPrioritizedMessages(backlog == Backlog.PRIORITIZED);
@@ -129,7 +129,7 @@ final class OnlineBrokerEditTest {
     if (backlog == Backlog.FROM_BEFORE_THE_START || backlog == Backlog.PRIORITIZED) {
       start();
     }
-    broker.service().getDestination(ORDERS).browse(); // pages the first ones in
+    Pages.pageIn(broker.service().getDestination(ORDERS), 100);
   }
 
   private void send(Destination destination, int from, int to) throws JMSException {
