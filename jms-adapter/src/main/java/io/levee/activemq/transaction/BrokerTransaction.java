@@ -10,7 +10,6 @@ import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.DtxStore.Vote;
-import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
@@ -21,9 +20,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -59,18 +56,20 @@ public final class BrokerTransaction implements BranchWork {
   private final MessageStore store;
   private final RemovalLocks locks;
   private final TransactionLimits limits;
+  private final LongAdder writtenJobBytes;
   private final WriteAheadBodies messages;
   private final List<Addition> additions = new ArrayList<>();
   private final Set<Object> names = ConcurrentHashMap.newKeySet(); // locked against removal
 
   // Applied at the end, because a message changes when its body is written ahead.
   private final Queue<Consumer<StoreTransaction>> steps = new ArrayDeque<>(2);
-  private final List<Consumer<StoreTransaction>> joined = new ArrayList<>(0);
 
-  private final WriteAheadJobs jobs;
-  private final Map<Bytes, MessageIdentity> lastScheduled = new HashMap<>(); // by producer
+  // Few transactions have any of these three, so they are allocated at their first use.
+  private List<Consumer<StoreTransaction>> joined = List.of();
+  private volatile WriteAheadJobs jobs = WriteAheadJobs.NONE;
   // Where the additions of each part end. Empty unless the transaction is written in parts.
-  private final List<Integer> partEnds = new ArrayList<>(0);
+  private List<Integer> partEnds = List.of();
+
   private int appliedMessages;
   private int batchOperations; // of the largest batch, like the next field
   private long batchBytes;
@@ -89,7 +88,7 @@ public final class BrokerTransaction implements BranchWork {
     this.locks = locks;
     this.limits = limits;
     this.messages = new WriteAheadBodies(store, limits.maxBodyBytes(), unwrittenBytes);
-    this.jobs = new WriteAheadJobs(store, limits, writtenJobBytes);
+    this.writtenJobBytes = writtenJobBytes;
   }
 
   /**
@@ -122,6 +121,9 @@ public final class BrokerTransaction implements BranchWork {
    * the commit or prepare.
    */
   public synchronized void join(Consumer<StoreTransaction> more) {
+    if (joined.isEmpty()) {
+      joined = new ArrayList<>(1);
+    }
     joined.add(more);
   }
 
@@ -141,8 +143,10 @@ public final class BrokerTransaction implements BranchWork {
 
   /** Adds the jobs of one send: all of them, or none if it throws. */
   synchronized void schedule(List<NewJob> more) {
+    if (jobs.equals(WriteAheadJobs.NONE)) {
+      jobs = new WriteAheadJobs(store, limits, writtenJobBytes);
+    }
     jobs.add(more);
-    more.forEach(job -> job.sent().ifPresent(sent -> lastScheduled.put(sent.producer(), sent)));
   }
 
   public synchronized void remove(SendTarget queue, Position position) {
@@ -235,7 +239,7 @@ public final class BrokerTransaction implements BranchWork {
       throw e;
     } finally {
       messages.clear();
-      jobs.discard();
+      discardJobs();
     }
   }
 
@@ -270,9 +274,9 @@ public final class BrokerTransaction implements BranchWork {
 
   private void applyJoined(StoreTransaction operations) {
     joined.forEach(more -> more.accept(operations));
-    joined.clear();
+    joined = List.of();
     if (!preparing) { // a branch cannot do this, and its replay is stopped by the replay fence
-      lastScheduled.values().forEach(operations::remember);
+      jobs.rememberSends(operations);
     }
   }
 
@@ -283,7 +287,7 @@ public final class BrokerTransaction implements BranchWork {
   private <T> T endInParts(
       boolean twoPhase, BranchParts parts, Function<StoreTransaction, T> write) {
     StoreTransaction decision = parts.begin();
-    partEnds.add(0); // the decision is part 0, and adds no message
+    partEnds = new ArrayList<>(List.of(0)); // the decision is part 0, and adds no message
     T result;
     try {
       prepareParts(parts);
@@ -375,7 +379,12 @@ public final class BrokerTransaction implements BranchWork {
   /** Deletes the bodies that were written ahead for a commit that will not come. */
   synchronized void discardBodies() {
     messages.discard();
+    discardJobs();
+  }
+
+  private void discardJobs() {
     jobs.discard();
+    jobs = WriteAheadJobs.NONE;
   }
 
   /** The second phase writes a batch like the first, and the heap may have filled since. */

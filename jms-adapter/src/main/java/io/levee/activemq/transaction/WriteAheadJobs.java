@@ -6,12 +6,15 @@ import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.scheduler.NewJob;
 import io.levee.store.Bytes;
 import io.levee.store.Content;
+import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
@@ -23,10 +26,14 @@ import java.util.stream.IntStream;
  */
 final class WriteAheadJobs {
 
+  /** Stands for the jobs of the many transactions that have none. It cannot be added to. */
+  static final WriteAheadJobs NONE = new WriteAheadJobs(null, null, null);
+
   private final MessageStore store;
   private final TransactionLimits limits;
   private final LongAdder totalWrittenBytes; // of all transactions
   private final List<Group> groups = new ArrayList<>(0);
+  private final Map<Bytes, MessageIdentity> lastSent = new HashMap<>(); // by producer
   private int writtenGroups;
   private int size;
   private long bytes;
@@ -58,6 +65,7 @@ final class WriteAheadJobs {
       }
       groups.getLast().jobs.add(job);
       groups.getLast().bytes += job.bytes();
+      job.sent().ifPresent(sent -> lastSent.put(sent.producer(), sent));
     }
     size += jobs.size();
     bytes += added;
@@ -88,20 +96,18 @@ final class WriteAheadJobs {
     return groups;
   }
 
-  /** Forgets the jobs, and deletes what was written ahead. Never fails. */
+  /** Makes the store recognize a resend of the messages that these jobs stand for. */
+  void rememberSends(StoreTransaction transaction) {
+    lastSent.values().forEach(transaction::remember);
+  }
+
+  /** Deletes what was written ahead. Call it once, as the last method. Never fails. */
   void discard() {
     if (writtenGroups > 0) {
       WriteAheadBodies.discard(
           store, groups.stream().flatMap(group -> group.pieces.stream()).toList());
       totalWrittenBytes.add(-writtenBytes);
     }
-    groups.clear();
-    writtenGroups = 0;
-    size = 0;
-    bytes = 0;
-    writtenBytes = 0;
-    unwrittenBytes = 0;
-    heapBytes = 0;
   }
 
   /** Jobs of at most one batch, or a single larger job. */
