@@ -214,11 +214,9 @@ final class TransactionFilter extends MutableBrokerFilter {
         id,
         () -> {
           try {
-            int vote =
-                replays.isReplayOfPrepared(context, id)
-                    ? repeatVote(context, id)
-                    : prepare(context, id);
-            return vote;
+            return replays.isReplayOfPrepared(context, id)
+                ? repeatVote(context, id)
+                : prepare(context, id);
           } catch (Exception e) {
             outcomes.forgetPrepare(context, id);
             throw e;

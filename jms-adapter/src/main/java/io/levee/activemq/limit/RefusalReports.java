@@ -115,12 +115,8 @@ public final class RefusalReports {
    * closed connection tells the publisher that it still owns the message.
    */
   private static void disconnectIfMqtt(ConnectionContext context, Exception failure) {
-    if (context != null
-        && context.getConnection() instanceof TransportConnection client
-        && Protocols.isMqtt(context)) {
-      Refusals.find(failure)
-          .ifPresent(
-              refusal -> client.serviceException(new IOException(refusal.getMessage(), refusal)));
+    if (context != null && Protocols.isMqtt(context)) {
+      Refusals.find(failure).ifPresent(refusal -> disconnect(context, refusal));
     }
   }
 

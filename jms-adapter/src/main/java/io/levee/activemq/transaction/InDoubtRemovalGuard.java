@@ -12,7 +12,6 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import jakarta.jms.JMSException;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,10 +44,6 @@ public final class InDoubtRemovalGuard {
 
   /** A prepared branch that forbids a removal, and the start of the error. */
   private record Need(BranchInfo branch, String refusal) {}
-
-  private interface Obstacle {
-    Optional<Need> find() throws IOException;
-  }
 
   /** How long one attempt waits for each branch. Its commit can be behind a waiting prepare. */
   private static final Duration WAIT = Duration.ofMillis(500);
@@ -96,7 +91,8 @@ public final class InDoubtRemovalGuard {
   }
 
   /** Holds back new prepares that use {@code name}, and runs {@code removal} if none is left. */
-  private void whenNotNeeded(Object name, Obstacle obstacle, Request removal) throws Exception {
+  private void whenNotNeeded(Object name, Callable<Optional<Need>> obstacle, Request removal)
+      throws Exception {
     BranchId previous = null;
     for (int attempt = 1; ; attempt++) {
       Optional<Need> needing =
@@ -130,11 +126,11 @@ public final class InDoubtRemovalGuard {
   }
 
   /** Returns the first branch that does not complete in time. */
-  private static Optional<Need> awaitCompletion(Obstacle obstacle)
-      throws IOException, InterruptedException {
+  private static Optional<Need> awaitCompletion(Callable<Optional<Need>> obstacle)
+      throws Exception {
     BranchId awaited = null;
     long deadline = 0;
-    Optional<Need> needing = obstacle.find();
+    Optional<Need> needing = obstacle.call();
     while (needing.isPresent() && !isOld(needing.get().branch())) {
       if (!needing.get().branch().id().equals(awaited)) {
         awaited = needing.get().branch().id();
@@ -143,7 +139,7 @@ public final class InDoubtRemovalGuard {
         break;
       }
       Thread.sleep(POLL_MILLIS);
-      needing = obstacle.find();
+      needing = obstacle.call();
     }
     return needing;
   }
