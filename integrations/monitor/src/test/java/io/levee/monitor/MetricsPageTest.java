@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,6 +39,27 @@ final class MetricsPageTest {
       List<String> page = await().until(http::metrics, lines -> listed(lines) > 0);
 
       assertThat(page).contains("levee_paused_destinations " + listed(page) + ".0");
+    }
+  }
+
+  @Test
+  void aPageCountsWhatEachQuotaHasDropped() throws IOException {
+    StubBroker dropping =
+        new StubBroker(Phase.ACTIVE, Optional.empty()) {
+          @Override
+          public Map<String, Long> quotaDrops() {
+            return Map.of("queue://ticks", 7L);
+          }
+        };
+    Http http = Http.onFreePort();
+    try (Endpoint endpoint =
+        new Endpoint(new InetSocketAddress(InetAddress.getLoopbackAddress(), http.port()))) {
+      endpoint.watch(dropping);
+
+      await()
+          .untilAsserted(() ->
+              assertThat(http.metrics())
+                  .contains("levee_quota_dropped_total{quota=\"queue://ticks\"} 7.0"));
     }
   }
 

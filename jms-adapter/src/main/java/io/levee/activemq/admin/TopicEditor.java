@@ -152,6 +152,9 @@ final class TopicEditor {
         taken.removeIf(stillPending(name, taken));
         forget(subscription, taken.stream().flatMap(it -> it.identity().stream()).collect(toSet()));
       }
+      if (taken.isEmpty()) {
+        throw new IOException("The dead-letter queue refuses messages. See the earlier warnings.");
+      }
       return taken;
     }
   }

@@ -34,6 +34,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.IntStream;
 import javax.management.MBeanServer;
@@ -45,6 +47,8 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.RedeliveryPolicy;
 import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.BrokerPluginSupport;
+import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.policy.IndividualDeadLetterStrategy;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
@@ -377,6 +381,38 @@ final class QuotaCapTest extends FaultCase {
     assertThat(take(individual ? new ActiveMQQueue("ActiveMQ.DLQ.Queue.orders") : DLQ, 5))
         .isEqualTo(numbers(20, 25));
     awaitNoMemory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void messageStaysUntilItsDeadLetterIsAccepted(boolean topic) throws Exception {
+    AtomicBoolean refuses = new AtomicBoolean(true);
+    AtomicInteger refused = new AtomicInteger();
+    BrokerPlugin refusing =
+        new BrokerPluginSupport() {
+          @Override
+          public void send(ProducerBrokerExchange from, org.apache.activemq.command.Message message)
+              throws Exception {
+            if (DLQ.equals(message.getDestination()) && refuses.get()) {
+              refused.incrementAndGet();
+              throw new SecurityException("not now");
+            }
+            super.send(from, message);
+          }
+        };
+    broker.setPlugins(new BrokerPlugin[] {refusing});
+    startWith(cap("orders,prices.>", 3, DEAD_LETTER));
+    ActiveMQDestination name = topic ? PRICES : QUEUE;
+    session("away", 1, Session.AUTO_ACKNOWLEDGE).createDurableConsumer(PRICES, "s").close();
+    send(name, 0, 5);
+    until(() -> topic ? log.has("cannot drop its oldest messages") : refused.get() > 2);
+    assertThat(stored(name)).isEqualTo(5);
+
+    refuses.set(false);
+    assertThat(take(DLQ, 2)).containsExactlyInAnyOrder("0", "1");
+    awaitDropped(2);
+    assertThat(stored(name)).isEqualTo(3);
+    awaitSize(QUEUE, topic ? 0 : 3);
   }
 
   @Test
