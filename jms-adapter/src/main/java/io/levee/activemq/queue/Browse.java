@@ -262,9 +262,11 @@ final class Browse {
       /** ActiveMQ calls this if it could not send the message. */
       @Override
       public synchronized boolean unlock() {
-        unsentBytes.addAndGet(unsent == null ? 0 : -bytes);
+        long before = unsent == null ? 0 : unsentBytes.getAndAdd(-bytes);
         unsent = null;
-        wakeup();
+        if (before > UNSENT_BYTES / 2 && before - bytes <= UNSENT_BYTES / 2) {
+          wakeup();
+        }
         return false;
       }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.lang.ref.SoftReference;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -65,7 +66,7 @@ final class BrowseScan {
   private Message stored;
 
   /** The next non-persistent messages. If the collector takes them, they are gathered again. */
-  private SoftReference<TreeSet<Message>> round = new SoftReference<>(null);
+  private SoftReference<NavigableSet<Message>> round = new SoftReference<>(null);
 
   private Place lastUnstored = new Place(Integer.MAX_VALUE, 0);
   private Place endOfRound;
@@ -111,7 +112,7 @@ final class BrowseScan {
 
   private Message nextOfEither() throws IOException {
     Message next = stored == null ? nextStored() : stored;
-    TreeSet<Message> unstored = unstored();
+    NavigableSet<Message> unstored = unstored();
     if (unstored.isEmpty()
         || (next != null && ORDER.compare(place(next, priority), place(unstored.first())) < 0)) {
       stored = null;
@@ -152,12 +153,12 @@ final class BrowseScan {
   }
 
   /** Empty at the end. The cursor's order is not stable, so each round reads all of it. */
-  private TreeSet<Message> unstored() throws IOException {
-    TreeSet<Message> known = round.get();
+  private NavigableSet<Message> unstored() throws IOException {
+    NavigableSet<Message> known = round.get();
     if (known != null && (!known.isEmpty() || endOfRound == null)) {
       return known;
     }
-    TreeSet<Message> next = new TreeSet<>(Comparator.comparing(this::place, ORDER));
+    NavigableSet<Message> next = new TreeSet<>(Comparator.comparing(this::place, ORDER));
     endOfRound = null;
     roundBytes = 0;
     Consumer<MessageReference> offer = each -> offer(each, next);
@@ -176,7 +177,7 @@ final class BrowseScan {
     return next;
   }
 
-  private void offer(MessageReference each, TreeSet<Message> next) {
+  private void offer(MessageReference each, NavigableSet<Message> next) {
     if (each.isPersistent() || each.getMessageId().getBrokerSequenceId() >= endOfSends) {
       return;
     }

@@ -101,7 +101,7 @@ public final class Browsers {
 
   static void warnOfCut(Queue queue, long shown) {
     LOG.warn(
-        "A browse of {} through JMX or the web console shows only the first {} messages, because it keeps them all in the heap. Use a QueueBrowser in another process, or 'levee browse', to see the rest.",
+        "A browse of {} through JMX or the web console shows only the first {} messages, because it keeps them all in the heap. Use a QueueBrowser over tcp://, or 'levee browse', to see the rest.",
         queue.getActiveMQDestination(),
         shown);
   }

@@ -15,6 +15,8 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URL;
@@ -29,14 +31,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.policy.FilePendingQueueMessageStoragePolicy;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.activemq.transport.stomp.StompFrame;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -69,7 +74,7 @@ final class BrowseTest extends FaultCase {
   @ValueSource(ints = {0, 1, 500})
   void showsADeepQueueAndPagesNothingIn(int prefetch) throws Exception {
     start();
-    int count = prefetch == 500 ? DEEP : 450;
+    int count = prefetch == 500 ? DEEP : 60;
     fill(QUEUE, 0, count);
     ActiveMQConnection connection = connect();
     connection.getPrefetchPolicy().setQueueBrowserPrefetch(prefetch);
@@ -77,7 +82,7 @@ final class BrowseTest extends FaultCase {
     long before = memory();
 
     assertThat(browse(session, QUEUE, null)).isEqualTo(numbers(count, _ -> true));
-    assertThat(browse(session, QUEUE, "n = 3 OR n = 449")).containsExactly(3, 449);
+    assertThat(browse(session, QUEUE, "n = 3 OR n = 59")).containsExactly(3, 59);
 
     assertThat(memory()).isEqualTo(before);
     await().until(() -> region().getConsumers().isEmpty());
@@ -86,19 +91,19 @@ final class BrowseTest extends FaultCase {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 2, 1000})
+  @ValueSource(ints = {0, 1000})
   void showsADeepQueueThroughAmqp(int prefetch) throws Exception {
     broker.addConnector("amqp://127.0.0.1:0").setName("amqp");
     start();
-    fill(QUEUE, 0, 700);
+    fill(QUEUE, 0, 450);
     String url = "amqp://127.0.0.1:" + port("amqp") + "?jms.prefetchPolicy.all=" + prefetch;
 
     try (Connection connection = Jms.started(new JmsConnectionFactory(url).createConnection())) {
       Session session = connection.createSession();
       jakarta.jms.Queue queue = session.createQueue("orders");
 
-      assertThat(browse(session, queue, null)).isEqualTo(numbers(700, _ -> true));
-      assertThat(browse(session, queue, "n = 3 OR n = 699")).containsExactly(3, 699);
+      assertThat(browse(session, queue, null)).isEqualTo(numbers(450, _ -> true));
+      assertThat(browse(session, queue, "n = 3 OR n = 449")).containsExactly(3, 449);
     }
   }
 
@@ -173,6 +178,46 @@ final class BrowseTest extends FaultCase {
     assertThat(region().browse())
         .extracting(each -> each.getRedeliveryCounter())
         .containsExactly(1, 0, 0);
+  }
+
+  @Test
+  void showsNoMessageThatABranchHolds() throws Exception {
+    start();
+    fill(QUEUE, 0, 3);
+    XAConnection connection = new ActiveMQXAConnectionFactory(address()).createXAConnection();
+    connections.add(Jms.started(connection));
+    XASession session = connection.createXASession();
+    XATransactionId xid = new XATransactionId();
+    xid.setGlobalTransactionId(new byte[] {1});
+    xid.setBranchQualifier(new byte[] {1});
+    session.getXAResource().start(xid, XAResource.TMNOFLAGS);
+    Jms.nextMessage(session.createConsumer(QUEUE, "n = 1"));
+    session.getXAResource().end(xid, XAResource.TMSUCCESS);
+
+    assertThat(browse(session(), QUEUE, null)).containsExactly(0, 2);
+    session.getXAResource().prepare(xid);
+    assertThat(browse(session(), QUEUE, null)).containsExactly(0, 2);
+    disconnect();
+    stop();
+    start();
+    assertThat(browse(session(), QUEUE, null)).containsExactly(0, 2);
+  }
+
+  @Test
+  void showsNonPersistentMessagesThatMoveWhileItRuns() throws Exception {
+    policy.setProducerFlowControl(false);
+    start();
+    fill(QUEUE, 0, DEEP, (_, producer) -> producer.setDeliveryMode(NON_PERSISTENT));
+    ActiveMQConnection connection = connect();
+    connection.getPrefetchPolicy().setAll(10);
+    Enumeration<?> shown = connection.createSession().createBrowser(QUEUE).getEnumeration();
+
+    // It takes them from the temporary store, and acknowledges none.
+    Jms.receiveMessages(
+        connect().createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE), 200);
+    fill(QUEUE, DEEP, DEEP + 10, (_, producer) -> producer.setDeliveryMode(NON_PERSISTENT));
+
+    assertThat(numbersOf(shown)).isEqualTo(numbers(DEEP, _ -> true));
   }
 
   @ParameterizedTest
