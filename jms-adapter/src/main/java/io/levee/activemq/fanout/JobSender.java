@@ -31,7 +31,7 @@ import org.slf4j.Logger;
  * Sends the message of a scheduled job as a {@link FanOut} in its batch, and tells the {@link
  * FiredJob} the outcome. The broker's own listener only logs a failure, and blocks on a full
  * destination. A second instance of it therefore builds the message, and sends it through this
- * filter.
+ * filter, which is not part of the broker's chain.
  */
 final class JobSender extends BrokerFilter {
 

@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import io.levee.activemq.access.Request;
 import io.levee.store.Destination;
 import io.levee.store.StoredMessage;
 import java.util.HashSet;
@@ -69,18 +70,14 @@ public final class QuotaCap {
    *
    * @param mayWait whether the caller holds no lock that dropping needs
    */
-  static void pace(Map<Destination, QuotaCap> caps, boolean mayWait, StoreQuotas.Send send)
+  static void pace(Map<Destination, QuotaCap> caps, boolean mayWait, Request send)
       throws Exception {
     if (caps.isEmpty() || SENDER.isBound()) {
       send.run();
       return;
     }
     Sender sender = new Sender(caps, new HashSet<>());
-    ScopedValue.where(SENDER, sender)
-        .call(() -> {
-          send.run();
-          return null;
-        });
+    send.runWith(SENDER, sender);
     long deadline = System.nanoTime() + MAX_WAIT_NANOS;
     if (mayWait) {
       sender.behind.forEach(cap -> cap.awaitDrops(deadline));

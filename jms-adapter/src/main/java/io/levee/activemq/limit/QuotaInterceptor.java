@@ -2,6 +2,7 @@ package io.levee.activemq.limit;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.access.Request;
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.scheduler.JobBatch;
@@ -142,8 +143,7 @@ final class QuotaInterceptor implements DestinationInterceptor {
   }
 
   /** As {@link StoreQuotas#send}. */
-  void send(ProducerBrokerExchange producer, Message message, StoreQuotas.Send send)
-      throws Exception {
+  void send(ProducerBrokerExchange producer, Message message, Request send) throws Exception {
     Topic topic = message.isPersistent() ? topics.get(message.getDestination()) : null;
     if (topic != null
         && !topic.getDurableTopicSubs().isEmpty()

@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import io.levee.activemq.access.Request;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.host.QuotaCallers;
 import io.levee.activemq.scheduler.FiredJob;
@@ -108,7 +109,7 @@ final class QuotaUsage extends StoreUsage {
    * forwarded copy has to wait in the topic instead. It already has its sequence number there,
    * which later sends can overtake, as they do one in a transaction.
    */
-  void sendAfterWait(ProducerBrokerExchange producer, StoreQuotas.Send send) throws Exception {
+  void sendAfterWait(ProducerBrokerExchange producer, Request send) throws Exception {
     Boolean outer = gotRoom.get();
     gotRoom.set(!holdsBackSend() || awaitRoom(producer));
     try {

@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import io.levee.activemq.access.Request;
 import io.levee.activemq.access.StoreAccess;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,11 +24,6 @@ public final class StoreQuotas {
    * @param destinations the rule's name for a shared limit, and otherwise one destination
    */
   public record Use(QuotaRule rule, String destinations, long usedBytes, long dropped) {}
-
-  /** The rest of a send's way through the broker. */
-  public interface Send {
-    void run() throws Exception;
-  }
 
   private final StoreAccess store;
   private volatile Optional<QuotaInterceptor> installed = Optional.empty();
@@ -76,7 +72,8 @@ public final class StoreQuotas {
   }
 
   /** Runs {@code send}. If it goes to a topic at its quota, it waits here and not in the topic. */
-  public void send(ProducerBrokerExchange producer, Message message, Send send) throws Exception {
+  public void send(ProducerBrokerExchange producer, Message message, Request send)
+      throws Exception {
     Optional<QuotaInterceptor> quotas = installed;
     if (quotas.isPresent()) {
       QuotaCap.pace(
@@ -89,7 +86,7 @@ public final class StoreQuotas {
   }
 
   /** Runs the send of a scheduled job, which waits for no quota that blocks. */
-  public void sendJob(Send send) throws Exception {
+  public void sendJob(Request send) throws Exception {
     QuotaCap.pace(installed.map(quotas -> quotas.capped).orElse(Map.of()), true, send);
   }
 
