@@ -9,6 +9,8 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.QueueBrowser;
 import jakarta.jms.Session;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +21,6 @@ import javax.transaction.xa.Xid;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.TransactionContext;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -46,18 +47,31 @@ final class Operator {
     return link;
   }
 
-  void browse(ActiveMQDestination queue, String selector) throws Exception {
-    try (QueueBrowser browser = session.createBrowser((ActiveMQQueue) queue, selector)) {
-      Enumeration<?> messages = browser.getEnumeration();
-      run.settle();
-      link.activate();
-      while (messages.hasMoreElements()) {
+  /** Only Levee defines where non-persistent messages come among the others, so they come last. */
+  void browse(Queue queue, String selector) throws Exception {
+    run.settle();
+    link.activate();
+    List<ActiveMQMessage> shown =
+        ReferenceBrowse.appliesTo(queue)
+            ? ReferenceBrowse.of(queue, selector)
+            : browseAsClient((ActiveMQQueue) queue.getActiveMQDestination(), selector);
+    shown.sort(Comparator.comparing(message -> !message.isPersistent()));
+    for (ActiveMQMessage message : shown) {
+      run.trace().observe("browsed " + Payload.describe(message));
+    }
+  }
+
+  private List<ActiveMQMessage> browseAsClient(ActiveMQQueue queue, String selector)
+      throws JMSException {
+    List<ActiveMQMessage> shown = new ArrayList<>();
+    try (QueueBrowser browser = session.createBrowser(queue, selector)) {
+      for (Enumeration<?> messages = browser.getEnumeration(); messages.hasMoreElements(); ) {
         if (messages.nextElement() instanceof ActiveMQMessage message) {
-          run.trace().observe("browsed " + Payload.describe(message));
+          shown.add(message);
         }
       }
     }
-    link.activate();
+    return shown;
   }
 
   /** The prepared branches, in name order. */

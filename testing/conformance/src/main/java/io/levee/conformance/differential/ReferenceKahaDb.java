@@ -201,8 +201,7 @@ class ReferenceKahaDb extends KahaDBPersistenceAdapter {
     cursors.putIfAbsent(subscription, cursor.newInstance());
   }
 
-  private static Object read(Class<?> type, String name, Object owner)
-      throws ReflectiveOperationException {
+  static Object read(Class<?> type, String name, Object owner) throws ReflectiveOperationException {
     Field field = type.getDeclaredField(name);
     field.setAccessible(true);
     return field.get(owner);

@@ -167,7 +167,7 @@ final class ScenarioBroker {
         .toList();
   }
 
-  private Queue queue(Address address) throws Exception {
+  Queue queue(Address address) throws Exception {
     return (Queue) unwrap(service.getDestination(address.destination()));
   }
 

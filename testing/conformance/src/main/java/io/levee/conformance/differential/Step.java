@@ -125,7 +125,7 @@ interface Step {
   record Browse(Address queue, String selector) implements Step {
     @Override
     public void apply(Execution run) throws Exception {
-      run.operator().browse(queue.destination(), selector);
+      run.operator().browse(run.broker().queue(queue), selector);
     }
   }
 
