@@ -20,6 +20,7 @@ import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.filter.MessageEvaluationContext;
+import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.selector.SelectorParser;
 import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.ProxyMessageStore;
@@ -47,14 +48,16 @@ final class ReferenceBrowse {
     if (queue.isPrioritizedMessages()) {
       all.sort(Comparator.comparingInt(message -> -message.getPriority()));
     }
+    OpenWireFormat wire = new OpenWireFormat();
     List<ActiveMQMessage> shown = new ArrayList<>();
     for (Message message : all) {
       QueueMessageReference live = (QueueMessageReference) pagedIn.get(message.getMessageId());
-      Message copy = (live == null ? message : live.getMessage()).copy();
+      // As a client gets it. A plain copy would lose the property originalExpiration.
+      Message copy =
+          (Message) wire.unmarshal(wire.marshal(live == null ? message : live.getMessage()));
       copy.setReadOnlyBody(true);
       MessageEvaluationContext evaluation = new MessageEvaluationContext();
       evaluation.setDestination(queue.getActiveMQDestination());
-      copy.setMemoryUsage(null);
       evaluation.setMessageReference(copy);
       if ((live == null || !live.isAcked())
           && !copy.isExpired()
