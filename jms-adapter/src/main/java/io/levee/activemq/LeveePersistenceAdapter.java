@@ -9,6 +9,7 @@ import io.levee.activemq.admin.QueueFactory;
 import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.destination.LazyTransactionStore;
+import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.host.QuotaCallers;
@@ -25,6 +26,7 @@ import io.levee.activemq.limit.TemporaryLists;
 import io.levee.activemq.limit.UsageWatch;
 import io.levee.activemq.migration.FormerLimits;
 import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.queue.PagedMessages;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.ScheduledPayload;
 import io.levee.leveldb.archive.ArchiveOptions;
@@ -441,7 +443,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   @Override
   public MessageStore createQueueMessageStore(ActiveMQQueue queue) throws IOException {
-    return handle.opened().queue(queue);
+    QueueStoreAdapter store = handle.opened().queue(queue);
+    store.attachWith(region -> PagedMessages.attach(region, store));
+    return store;
   }
 
   @Override

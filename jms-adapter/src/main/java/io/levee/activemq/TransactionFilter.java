@@ -14,6 +14,7 @@ import io.levee.activemq.limit.Protocols;
 import io.levee.activemq.limit.StoreQuotas;
 import io.levee.activemq.migration.FirstCommit;
 import io.levee.activemq.migration.UnknownNoLocal;
+import io.levee.activemq.queue.PagedMessages;
 import io.levee.activemq.transaction.CompleteTransactions;
 import io.levee.activemq.transaction.HeldMessages;
 import io.levee.activemq.transaction.InDoubtRemovalGuard;
@@ -92,7 +93,7 @@ final class TransactionFilter extends MutableBrokerFilter {
     outcomes = new XaOutcomes(below, handle);
     replays = new ReplayedTransactions(below, clients);
     operations = new CompleteTransactions(below);
-    held = new HeldMessages(below);
+    held = new HeldMessages(below, PagedMessages::redeliverFirst);
     overlaps = new OverlappingAcks(below, held);
     ranges = new AcknowledgedRanges(below, clients, overlaps);
   }

@@ -23,6 +23,8 @@ import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.admin.MessageScan;
 import io.levee.activemq.admin.OfflineJobs;
 import io.levee.activemq.admin.OfflineStore;
+import io.levee.activemq.host.CursorMembers;
+import io.levee.activemq.queue.PagedMessages;
 import io.levee.store.Internal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -74,7 +76,6 @@ final class PackageDependencyTest {
             "transaction",
             "destination",
             "queue",
-            "lookahead",
             "deadletter",
             "failover",
             "fanout",
@@ -103,17 +104,23 @@ final class PackageDependencyTest {
     noClasses().that(not(facade)).should().dependOnClassesThat(facade).check(MAIN);
   }
 
+  /** ActiveMQ's own method for new messages takes them too. */
   @Test
-  void onlyTheQueuesUseTheLookahead() {
+  void onlyOnePackageTakesTheLocksOfAQueue() {
+    var ofAQueue =
+        target(owner(equivalentTo(CursorMembers.class)))
+            .and(not(target(nameMatching("requireAll|shrink|pendingLock"))));
     noClasses()
         .that()
-        .resideOutsideOfPackage(ROOT + ".lookahead")
-        .and()
-        .doNotHaveSimpleName("EditableQueue")
+        .resideOutsideOfPackages(ROOT + ".queue", ROOT + ".host")
         .should()
-        .dependOnClassesThat()
-        .resideInAPackage(ROOT + ".lookahead")
+        .callMethodWhere(ofAQueue)
+        .orShould()
+        .callMethodWhere(
+            target(owner(equivalentTo(PagedMessages.class)))
+                .and(target(nameMatching("locked|under"))))
         .check(MAIN);
+    classes().that().haveSimpleName("PagedMessages").should().callMethodWhere(ofAQueue).check(MAIN);
   }
 
   @Test

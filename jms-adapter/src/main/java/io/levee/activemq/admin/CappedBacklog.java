@@ -7,6 +7,7 @@ import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.limit.QuotaCap.Size;
 import io.levee.activemq.limit.QuotaRule;
+import io.levee.activemq.queue.QueueClaims;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.Origin;

@@ -6,11 +6,13 @@ import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.logtopic.WeakIdentitySet;
 import io.levee.leveldb.edit.Edit;
+import io.levee.store.Position;
 import jakarta.jms.JMSException;
 import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +30,7 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.broker.region.AbstractRegion;
+import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Subscription;
@@ -41,6 +44,7 @@ import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.RemoveInfo;
+import org.apache.activemq.util.LRUCache;
 import org.apache.activemq.util.SubscriptionKey;
 
 /**
@@ -76,6 +80,13 @@ public final class Disconnects {
 
   private final Map<SubscriptionKey, Integer> keptOut = new ConcurrentHashMap<>();
   private final WeakIdentitySet<Message> returned = new WeakIdentitySet<>();
+
+  /** The stored ones among those, which a queue may read again as other objects. */
+  private final Set<Position> returnedFromStore =
+      Collections.synchronizedSet(
+          Collections.newSetFromMap(new LRUCache<>(0, 100_000, 0.75f, false)));
+
+  private volatile boolean anyFromStore;
 
   public Disconnects(Broker broker) {
     this.broker = broker;
@@ -194,7 +205,7 @@ public final class Disconnects {
         && !info.isBrowser()
         && info.getLastDeliveredSequenceId() == RemoveInfo.LAST_DELIVERED_UNKNOWN
         && find(info.getDestination(), info.getConsumerId()) instanceof PrefetchSubscription own) {
-      PrivateMembers.dispatched(own).forEach(each -> returned.add(each.getMessage()));
+      PrivateMembers.dispatched(own).forEach(this::noteReturned);
       info.setLastDeliveredSequenceId(RemoveInfo.LAST_DELIVERED_UNSET);
       if (context.isFaultTolerant()
           && context.getConnection() instanceof TransportConnection client
@@ -255,7 +266,7 @@ public final class Disconnects {
     mayHaveCopy.remove(ack.getConsumerId());
     return PrivateMembers.dispatched(own).stream()
         .filter(each -> each.getMessageId().equals(ack.getLastMessageId()))
-        .allMatch(each -> returned.contains(each.getMessage()));
+        .allMatch(each -> isReturned(each.getMessage()));
   }
 
   private Subscription find(ActiveMQDestination source, ConsumerId consumer) throws JMSException {
@@ -265,7 +276,22 @@ public final class Disconnects {
 
   /** Whether a disconnect has taken the message of {@code dispatch} back. */
   public boolean hasReturned(MessageDispatch dispatch) {
-    return returned.contains(dispatch.getMessage());
+    return isReturned(dispatch.getMessage());
+  }
+
+  private void noteReturned(MessageReference message) {
+    Optional.ofNullable(message.getMessageHardRef()).ifPresent(returned::add);
+    if (message.getMessageId().getEntryLocator() instanceof Position at) {
+      returnedFromStore.add(at);
+      anyFromStore = true;
+    }
+  }
+
+  private boolean isReturned(Message message) {
+    return returned.contains(message)
+        || (anyFromStore
+            && message != null
+            && returnedFromStore.contains(message.getMessageId().getEntryLocator()));
   }
 
   /** Shows such a message as a redelivery. */

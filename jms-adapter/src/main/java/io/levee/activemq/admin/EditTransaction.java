@@ -7,6 +7,7 @@ import io.levee.activemq.fanout.FanOutTransaction;
 import io.levee.activemq.fanout.FanOuts;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.InternalSend;
+import io.levee.activemq.queue.QueueClaims;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
 import io.levee.activemq.transaction.TransactionStoreAdapter;

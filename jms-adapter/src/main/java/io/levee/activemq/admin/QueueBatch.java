@@ -3,6 +3,7 @@ package io.levee.activemq.admin;
 import io.levee.activemq.admin.EditTransaction.Route;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.limit.ReportedSize;
+import io.levee.activemq.queue.QueueClaims;
 import io.levee.activemq.schema.Origin;
 import io.levee.leveldb.edit.Editor;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import io.levee.activemq.admin.QueueBatch.Item;
 import io.levee.activemq.admin.QueueBatch.Outcome;
 import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.destination.QueueStoreAdapter;
+import io.levee.activemq.queue.QueueClaims;
 import io.levee.activemq.schema.Corrections;
 import io.levee.activemq.transaction.DismissedMessages;
 import io.levee.leveldb.edit.Edit;

@@ -22,7 +22,6 @@ import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.MessageReferenceFilter;
 import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
-import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
@@ -30,7 +29,7 @@ import org.slf4j.Logger;
 
 /**
  * One JMX operation on the messages that a queue has at its start. It visits them where they are:
- * paged in, in the cursor, or only in the store. So it neither fills the memory nor dispatches.
+ * paged in, in a VM or file cursor, or in the store. So it neither fills the memory nor dispatches.
  */
 final class QueueWalk {
 
@@ -123,12 +122,7 @@ final class QueueWalk {
             .orElse(0L);
     endOfSends = queue.nextSequence();
     visitPagedIn(queue.pagedIn());
-    if (queue.getMessages() instanceof StoreQueueCursor both) {
-      visit(both.getPersistent());
-      visit(both.getNonPersistent());
-    } else {
-      visit(queue.getMessages());
-    }
+    visit(queue.paged.unstoredPart());
     for (PriorityBand band : PriorityBand.SERVED) {
       visit(new LaneScan(store::page, band.lane(), 0), lastStored);
     }
@@ -137,7 +131,13 @@ final class QueueWalk {
 
   private void visitPagedIn(List<MessageReference> pagedIn) throws Exception {
     List<Message> matches = new ArrayList<>();
+    long bytes = 0;
     for (MessageReference each : pagedIn) {
+      if (bytes > QueueBatch.MAX_BYTES) { // dispatched ones may have been read again for this
+        dispatched += apply(matches, Optional.empty(), target == null).size();
+        matches.clear();
+        bytes = 0;
+      }
       if (done < max && !each.isDropped() && !wasSentLater(each) && matches(each)) {
         visited.add(each.getMessageId());
         QueueMessageReference reference = (QueueMessageReference) each;
@@ -147,6 +147,7 @@ final class QueueWalk {
           dispatched++;
         } else {
           matches.add(each.getMessage());
+          bytes += each.getSize();
         }
       }
     }
@@ -159,16 +160,12 @@ final class QueueWalk {
     MessageId lastMissed = null;
     boolean more = true;
     while (more && done < max) {
-      List<MessageReference> pagedIn;
-      List<Message> matches;
-      bytes = Math.min(bytes, queue.roomForMatches());
-      synchronized (queue.paging()) { // a page between the two would be in neither
-        pagedIn = queue.pagedIn();
-        matches = queue.find(part, this::isWanted, bytes);
-      }
+      List<MessageReference> pagedIn = new ArrayList<>();
+      long room = Math.min(bytes, queue.roomForMatches());
+      List<Message> matches = queue.findUnstored(pagedIn::addAll, this::isWanted, room);
       visitPagedIn(pagedIn);
       long found = matches.stream().mapToLong(Message::getSize).sum();
-      more = found > bytes;
+      more = found > room;
       bytes = max == 1 ? 0 : 2 * found;
       List<MessageId> missed = apply(matches, Optional.of(part), false);
       if (!missed.isEmpty() && part.isTransient()) {

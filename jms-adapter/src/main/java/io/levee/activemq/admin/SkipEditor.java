@@ -5,6 +5,8 @@ import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.queue.CursorScan;
+import io.levee.activemq.queue.QueueClaims;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.damage.DamagedRecords;

@@ -8,6 +8,7 @@ import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.ReportedSize;
+import io.levee.activemq.queue.CursorScan;
 import io.levee.activemq.schema.Corrections;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.JmsSubscriptions;

@@ -4,8 +4,8 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.destination.DeadLetterSends;
 import io.levee.activemq.destination.DestinationStore;
-import io.levee.activemq.limit.BudgetedQueue;
 import io.levee.activemq.limit.InternalSend;
+import io.levee.activemq.queue.LeveeQueue;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.Origin;
 import io.levee.store.Bytes;
@@ -76,7 +76,7 @@ public final class DeadLetters {
             InternalSend.because(
                 new DeadLetter(message, consumer, sends, null),
                 () -> next.sendToDeadLetterQueue(context, message, consumer, cause));
-    if (message.isDropped() && message.getRegionDestination() instanceof BudgetedQueue) {
+    if (message.isDropped() && message.getRegionDestination() instanceof LeveeQueue) {
       return false; // it has met its fate while a consumer still had it
     }
     DestinationStore source = DestinationStore.of(message);

@@ -136,7 +136,7 @@ public final class BrokerStores implements AutoCloseable {
     } else {
       known.remove();
       stores.remove(storeDestination);
-      session.cursors().remove(known.id());
+      session.unread().remove(known.id());
       session.marks().remove(known.id());
     }
   }
@@ -266,6 +266,7 @@ public final class BrokerStores implements AutoCloseable {
       LOG.debug("Closing the store with writes still pending", e);
     }
     session.marks().close();
+    session.memory().close();
     session.gate().close();
   }
 }

@@ -75,7 +75,6 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   private final DelayedWrites delayedWrites;
   private final SendPath sends;
   private final AckPath acks;
-  private final CursorFeed feed = new CursorFeed(this::getIndexListener);
   private final Renumbering renumbering = new Renumbering();
   private final MessageStoreStatistics statistics = new LiveStatistics(this::figuresIfAny);
   private final AtomicBoolean skipWasLogged = new AtomicBoolean();
@@ -113,11 +112,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   /** The lane for a new message. */
   public abstract int laneOf(Message message);
 
-  /** Called before {@code message} is marshalled for the store. */
-  public void mark(Message message) {}
-
-  /** Called before a message that was read from the store is passed to the broker. */
-  public void markHandedOut(Message message) {}
+  /** As {@link QueueStoreAdapter.Reader#addAnnounced}. A topic announces nothing. */
+  void addAnnounced() throws ReflectiveOperationException {}
 
   /**
    * Submits waiting removals and delayed sends, so that the messages which the queue already has
@@ -148,10 +144,6 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   public final AckPath acks() {
     return acks;
-  }
-
-  final CursorFeed feed() {
-    return feed;
   }
 
   final DelayedWrites delayedWrites() {
@@ -258,7 +250,6 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   final void admit(Message message) throws IOException {
     session.limits().requireSize(message);
     session.sequence().cover(message.getMessageId());
-    mark(message);
     QuotaCap.countSend(storeDestination(), message.getSize());
   }
 
@@ -394,7 +385,6 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
       PriorityBand band =
           isPrioritizedMessages() ? PriorityBand.of(message.getPriority()) : PriorityBand.DEFAULT;
       renumbering.apply(listener, message.getMessageId(), band, stored.position().sequence());
-      markHandedOut(message);
       if (!wanted.test(message)) {
         return false;
       }
@@ -410,7 +400,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   /** Returns the memory that the cursor {@code listener} has to acquire for {@code stored}. */
   public final MemoryCeiling.Reservation reservation(
       StoredMessage stored, MessageRecoveryListener listener) {
-    Pager pager = MemoryCeiling.covers(listener, memoryUsage) ? pager(listener) : null;
+    Pager pager = MemoryCeiling.covers(listener, memoryUsage, stored) ? pager(listener) : null;
     return session.memory().ceiling().reservation(pager, stored);
   }
 
@@ -430,6 +420,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   @Override
   public void setMemoryUsage(MemoryUsage usage) {
     memoryUsage = usage;
+    session.memory().watch(usage);
   }
 
   /** The destination's usage, or null without a broker. */

@@ -39,7 +39,7 @@ public final class LaneScan {
    */
   public boolean advance(int wanted) throws IOException {
     while (!page.hasNext() && more) {
-      read(Math.min(wanted, MAX_PAGE_MESSAGES));
+      read(wanted);
     }
     if (!page.hasNext()) {
       return false;
@@ -54,8 +54,12 @@ public final class LaneScan {
     return current;
   }
 
-  private void read(int limit) throws IOException {
-    Page<StoredMessage> next = source.page(new PageRequest(lane, after, limit, MAX_PAGE_BYTES));
+  static PageRequest request(int lane, long after, int wanted) {
+    return new PageRequest(lane, after, Math.min(wanted, MAX_PAGE_MESSAGES), MAX_PAGE_BYTES);
+  }
+
+  private void read(int wanted) throws IOException {
+    Page<StoredMessage> next = source.page(request(lane, after, wanted));
     page = next.items().iterator();
     more = next.more();
   }

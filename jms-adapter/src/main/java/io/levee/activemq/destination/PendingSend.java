@@ -9,7 +9,6 @@ import io.levee.store.Receipt;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreTransaction;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +48,7 @@ public final class PendingSend implements ListenableFuture<Object> {
   private final MessageIdentity identity;
   private final CommitDurability durability;
   private final long createdNanos = System.nanoTime();
-  private final CompletableFuture<Position> position = new PositionFuture();
+  private final CompletableFuture<Position> position = new OomSafeFuture<>();
   private final OomSafeFuture<Object> done = new OomSafeFuture<>();
   private final CountDownLatch doneLatch = new CountDownLatch(1); // times out without an exception
   private volatile StoreTransaction unstarted; // changed under the monitor
@@ -236,18 +235,6 @@ public final class PendingSend implements ListenableFuture<Object> {
     }
   }
 
-  /** As {@link #get()}, with the exceptions of a store's method. */
-  void await() throws IOException {
-    try {
-      var _ = get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("Interrupted while waiting for a send. It may still be stored.", e);
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
-    }
-  }
-
   private ExecutionException translated(ExecutionException e) {
     return e.getCause() instanceof StoreException refusal
         ? new ExecutionException(store.gate().translated(refusal))
@@ -268,29 +255,5 @@ public final class PendingSend implements ListenableFuture<Object> {
   @Override
   public boolean isDone() {
     return done.isDone();
-  }
-
-  /** The queue's cursor waits for this when it switches to reading the store. */
-  private final class PositionFuture extends OomSafeFuture<Position> {
-
-    @Override
-    public Position get() throws InterruptedException, ExecutionException {
-      endDelay();
-      return super.get();
-    }
-
-    @Override
-    public Position get(long timeout, TimeUnit unit)
-        throws InterruptedException, ExecutionException, TimeoutException {
-      if (timeout > 0) {
-        endDelay();
-      }
-      return super.get(timeout, unit);
-    }
-
-    @Override
-    public boolean cancel(boolean mayInterrupt) {
-      return false;
-    }
   }
 }

@@ -2,7 +2,6 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
-import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.CommitPart;
 import io.levee.activemq.limit.RefusalReports;
 import io.levee.activemq.scheduler.FiredJob;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -44,6 +42,7 @@ import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
 import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.store.IndexListener;
 import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
@@ -61,8 +60,6 @@ public final class SendPath {
     AFTER_STORE,
     /** At once, from a queue's cache. The producer's reply waits for the pending send. */
     FROM_CACHE,
-    /** The same, but past the queue's backlog, if its {@link Shortcut} takes the message. */
-    BY_SHORTCUT,
     /** When the pending send is done. A topic waits for it outside its lock. */
     AFTER_WAIT
   }
@@ -98,7 +95,7 @@ public final class SendPath {
   private final AtomicLong pipelinedBytes = new AtomicLong();
   private final AtomicBoolean updateScheduled = new AtomicBoolean();
   private final Lock updating = new ReentrantLock();
-  private volatile Shortcut shortcut; // null unless the queue looks ahead
+  private volatile long lastAnnounced;
   private ProducerId lastProducer; // guarded by the topic's lock, like the next field
   private int sendsInARow;
 
@@ -107,36 +104,9 @@ public final class SendPath {
     this.session = store.session();
   }
 
-  public void setShortcut(Shortcut shortcut) {
-    this.shortcut = shortcut;
-  }
-
-  /** Whether to send with {@link Dispatch#BY_SHORTCUT}. A pipelined send would be overtaken. */
-  public boolean hasShortcutFor(Message message) {
-    return shortcut != null
-        && isConcurrencyOn(message)
-        && pipelinedBytes.get() == 0
-        && shortcut.isWanted(message);
-  }
-
-  /** Does what {@code queue} does with the pending send of a cached message: counts, then waits. */
-  public void await(PendingSend send, Queue queue) throws IOException {
-    boolean interrupted = Thread.interrupted(); // or it would not get the queue's lock
-    try {
-      PrivateMembers.updateCursor(queue);
-    } catch (ReflectiveOperationException e) {
-      throw new IOException("Cannot count a send to " + queue.getActiveMQDestination(), e);
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
-    try {
-      send.await();
-    } catch (IOException | RuntimeException e) {
-      PrivateMembers.recountSend(queue);
-      throw e;
-    }
+  /** The highest sequence that the queue has been told of. */
+  long lastAnnounced() {
+    return lastAnnounced;
   }
 
   /**
@@ -156,9 +126,7 @@ public final class SendPath {
     // one of the two may be dispatched first; the store then decides which is the duplicate.
     MessageId id = message.getMessageId();
     boolean first =
-        (dispatch == Dispatch.FROM_CACHE || dispatch == Dispatch.BY_SHORTCUT)
-            && isConcurrencyOn(message)
-            && beingSent.add(id);
+        dispatch == Dispatch.FROM_CACHE && isConcurrencyOn(message) && beingSent.add(id);
     Optional<PendingSend> pending = Optional.empty();
     try {
       PostponableSend.requireOpenTransaction(context);
@@ -191,33 +159,15 @@ public final class SendPath {
     } else if (job.isPresent()) {
       storeScheduled(job.get(), context, message, also);
     } else if (canDispatchFirst && willBeAccepted(context, message)) {
-      return storeConcurrently(context, message, dispatch == Dispatch.FROM_CACHE);
+      return storeConcurrently(context, message);
     } else if (sharesSync && message.isResponseRequired() && isSmall(message) && store.isNeeded()) {
       return submit(context, message);
     } else if (store.getIndexListener() instanceof Queue queue && mayPipeline(context, message)) {
       submit(context, message).ifPresent(send -> pipeline(queue, context, message, send));
-    } else if (shortcut != null && message.isInTransaction() && !removesOriginal(context)) {
-      // Of several messages, the queue's thread reads all together, and in the order of priority.
-      Consumer<BrokerTransaction> first = tx -> tx.ifFirstSend(() -> dispatchCommitted(message));
-      store(message.getTransactionId(), requested(message), context, message, also.andThen(first));
     } else {
       store(message.getTransactionId(), requested(message), context, message, also);
     }
     return Optional.empty();
-  }
-
-  /** The transaction has committed, so a failure must not reach its client. */
-  private void dispatchCommitted(Message message) {
-    MessageId id = message.getMessageId();
-    try {
-      if (store.hasPositionHere(id)
-          && id.getEntryLocator() instanceof Position position
-          && Long.valueOf(position.sequence()).equals(id.getFutureOrSequenceLong())) {
-        var _ = shortcut.dispatch(message, CompletableFuture.completedFuture(position), () -> true);
-      }
-    } catch (IOException | RuntimeException e) {
-      LOG.warn("Cannot dispatch {} past the backlog of {}", id, store.storeDestination(), e);
-    }
   }
 
   /** Stores a message at once, although it may still name the transaction that sent it. */
@@ -262,7 +212,8 @@ public final class SendPath {
     if (outcome.status() == Status.APPLIED) {
       long sequence = outcome.position().orElseThrow().sequence();
       id.setFutureOrSequenceLong(sequence);
-      store.feed().announceStored(context, message, sequence);
+      lastAnnounced = sequence;
+      tellQueue(context, message);
     } else {
       announceDuplicate(context, message);
     }
@@ -270,7 +221,15 @@ public final class SendPath {
 
   private void announceDuplicate(ConnectionContext context, Message message) {
     message.getMessageId().setFutureOrSequenceLong(DestinationStore.SEQUENCE_OF_DUPLICATE);
-    store.feed().announceDuplicate(context, message);
+    tellQueue(context, message); // so that it can complete the send
+  }
+
+  /** The queue adds the messages to its cursor in this order. A topic has no listener. */
+  private void tellQueue(ConnectionContext context, Message message) {
+    IndexListener queue = store.getIndexListener();
+    if (queue != null) {
+      queue.onAdd(new IndexListener.MessageContext(context, message, null));
+    }
   }
 
   /** Stores the message of a scheduled job once, however often the job is fired. */
@@ -395,7 +354,6 @@ public final class SendPath {
         scheduleCursorUpdate(queue);
         return;
       }
-      PrivateMembers.abandonSend(queue, letter);
       if (stored.body() instanceof Content streamed) {
         UPDATERS.execute(() -> discard(streamed));
       }
@@ -459,8 +417,8 @@ public final class SendPath {
   }
 
   /** Gives the message to the queue now and delays its write, unless it turns out too large. */
-  private Optional<PendingSend> storeConcurrently(
-      ConnectionContext context, Message message, boolean cached) throws IOException {
+  private Optional<PendingSend> storeConcurrently(ConnectionContext context, Message message)
+      throws IOException {
     store.admit(message);
     store.acks().writeDeferred();
     io.levee.store.Message stored =
@@ -472,23 +430,17 @@ public final class SendPath {
       return Optional.empty();
     }
     MessageId id = message.getMessageId();
-    CursorFeed.Unstored entry = store.feed().newUnstored(cached);
     StoreTransaction transaction = enqueuing(stored);
     PendingSend send = pending(message, stored, transaction);
-    transaction.beforeVisible(receipt -> notePosition(id, receipt.outcomes().get(0), send, entry));
+    transaction.beforeVisible(receipt -> notePosition(id, receipt.outcomes().get(0), send));
     Runnable announce =
         () -> {
           id.setEntryLocator(send);
           id.setFutureOrSequenceLong(send.position());
           session.sends().add(id.getProducerId(), send);
-          entry.announce(context, message);
+          tellQueue(context, message);
         };
-    Shortcut.Acceptance accept =
-        () -> store.writeUnlessRemoved(() -> store.delayedWrites().add(send, announce));
-    if (!(cached ? accept.accept() : shortcut.dispatch(message, send.position(), accept))) {
-      if (!cached) {
-        store(null, requested(message), context, message, stored, tx -> {});
-      }
+    if (!store.writeUnlessRemoved(() -> store.delayedWrites().add(send, announce))) {
       return Optional.empty();
     }
     if (!message.isResponseRequired()) { // the broker does not wait for it
@@ -499,8 +451,7 @@ public final class SendPath {
   }
 
   /** Runs on the store's committing thread, before a page can contain the message. */
-  private void notePosition(
-      MessageId id, Outcome outcome, PendingSend send, CursorFeed.Unstored entry) {
+  private void notePosition(MessageId id, Outcome outcome, PendingSend send) {
     if (outcome.status() != Status.APPLIED) {
       id.setFutureOrSequenceLong(DestinationStore.SEQUENCE_OF_DUPLICATE);
       send.cancelPosition(); // its acknowledgement must not remove the stored original
@@ -511,7 +462,7 @@ public final class SendPath {
       store.delayedWrites().delay().stored();
     }
     Position position = outcome.position().orElseThrow();
-    entry.stored(position);
+    lastAnnounced = position.sequence();
     id.setEntryLocator(position);
     id.setFutureOrSequenceLong(position.sequence());
     send.position().complete(position);
@@ -564,7 +515,6 @@ public final class SendPath {
     send.whenDone(failure -> {
       pipelinedBytes.addAndGet(-bytes);
       if (failure != null) {
-        PrivateMembers.abandonSend(queue, message);
         UPDATERS.execute(() -> reportFailure(context, message, failure));
       } else {
         scheduleCursorUpdate(queue);
@@ -588,7 +538,7 @@ public final class SendPath {
     updating.lock();
     try {
       updateScheduled.set(false);
-      PrivateMembers.updateCursor(queue);
+      store.addAnnounced();
     } catch (ReflectiveOperationException e) {
       LOG.warn("Cannot add stored messages to the cursor of {}", queue.getActiveMQDestination(), e);
     } finally {

@@ -15,7 +15,7 @@ import io.levee.activemq.transaction.TransactionStoreAdapter;
  * @param gate the store
  * @param messages converts between the broker's messages and stored ones
  * @param transactions the open and the prepared transactions
- * @param cursors the queues' read positions
+ * @param unread the messages that the queues have yet to read
  * @param memory the broker's memory for copies of stored messages
  * @param sends the queues' pending sends
  * @param sequence the broker's sequence numbers
@@ -31,7 +31,7 @@ public record StoreSession(
     StoreGate gate,
     JmsMessages messages,
     TransactionStoreAdapter transactions,
-    QueueCursors cursors,
+    UnreadByQueue unread,
     MemoryBudget memory,
     SendsInFlight sends,
     BrokerSequence sequence,
@@ -48,15 +48,15 @@ public record StoreSession(
       TransactionLimits limits,
       long earlyBodyBytes,
       boolean replicated) {
-    QueueCursors cursors = new QueueCursors();
-    PreparedBranches prepared = new PreparedBranches(gate, cursors);
+    UnreadByQueue unread = new UnreadByQueue();
+    PreparedBranches prepared = new PreparedBranches(gate, unread);
     TransactionStoreAdapter transactions =
         new TransactionStoreAdapter(gate, prepared, inDoubt, limits);
     return new StoreSession(
         gate,
         new JmsMessages(gate),
         transactions,
-        cursors,
+        unread,
         new MemoryBudget(),
         new SendsInFlight(),
         new BrokerSequence(gate),

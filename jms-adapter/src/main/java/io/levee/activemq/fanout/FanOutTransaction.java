@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.LocalTransactionId;
 import org.apache.activemq.command.Message;
@@ -153,27 +152,9 @@ public final class FanOutTransaction extends Transaction {
 
   private void release(Synchronization copy) {
     try {
-      rollBackAsUntransacted(copy);
+      copy.afterRollback();
     } catch (Exception e) {
       LOG.warn("Cannot release a copy of a failed send", e);
-    }
-  }
-
-  /**
-   * Rolls a copy back and also abandons the send, or the queue would count it as pending forever
-   * and never turn its cursor cache back on. This replaces the queue's own step, so that a broker
-   * which corrects the count there does not lower it twice.
-   */
-  private static void rollBackAsUntransacted(Synchronization copy) throws Exception {
-    Message message = PrivateMembers.sentMessage(copy).orElse(null);
-    if (message != null && message.getRegionDestination() instanceof Queue queue) {
-      if (message.isPersistent()) {
-        queue.rollbackPendingCursorAdditions(message.getMessageId());
-      }
-      message.decrementReferenceCount();
-      PrivateMembers.abandonSend(queue, message);
-    } else {
-      copy.afterRollback();
     }
   }
 

@@ -2,13 +2,11 @@ package io.levee.activemq.host;
 
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Timer;
 import java.util.TimerTask;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -26,9 +24,7 @@ import org.apache.activemq.broker.region.cursors.AbstractPendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
-import org.apache.activemq.broker.region.cursors.QueueDispatchPendingList;
 import org.apache.activemq.broker.region.cursors.StoreDurableSubscriberCursor;
-import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.store.IndexListener.MessageContext;
 import org.apache.activemq.transaction.Synchronization;
@@ -43,18 +39,12 @@ public final class PrivateMembers {
 
   private static final MemberLookup LOOKUP = new MemberLookup();
 
-  private static final Method CURSOR_ADDITIONS =
-      LOOKUP.method(Queue.class, "doPendingCursorAdditions");
-  private static final VarHandle PENDING_SENDS =
-      LOOKUP.field(Queue.class, "pendingSends", AtomicInteger.class);
   private static final VarHandle MESSAGE_CONTEXT =
       LOOKUP.nestedField(Queue.class, "CursorAddSync", "messageContext", MessageContext.class);
   private static final VarHandle DISPATCHED =
       LOOKUP.field(PrefetchSubscription.class, "dispatched", List.class);
   private static final VarHandle DISPATCH_LOCK =
       LOOKUP.field(PrefetchSubscription.class, "dispatchLock", Object.class);
-  private static final VarHandle REDELIVERIES =
-      LOOKUP.field(QueueDispatchPendingList.class, "redeliveredWaitingDispatch", PendingList.class);
   private static final VarHandle BUFFERED =
       LOOKUP.field(AbstractStoreCursor.class, "batchList", PendingList.class);
   private static final VarHandle LAST =
@@ -84,36 +74,6 @@ public final class PrivateMembers {
     CursorMembers.requireAll();
     BranchOwners.requireAll();
     SelectorGuard.requireAll();
-  }
-
-  /**
-   * Moves the messages that the store has announced into the queue's cursor. The queue does this
-   * only at the end of a send, which is too early for a message that is committed later. Takes the
-   * queue's locks, so the store's committing thread must not call it.
-   */
-  public static void updateCursor(Queue queue) throws ReflectiveOperationException {
-    CURSOR_ADDITIONS.invoke(queue);
-  }
-
-  /**
-   * Ends a send whose commit failed after the store's method had returned to {@code queue}. The
-   * queue turns its cursor cache back on only while it counts no other send as pending.
-   */
-  public static void abandonSend(Queue queue, Message message) {
-    boolean announced = message.getMessageId().getFutureOrSequenceLong() != null;
-    if (!announced) { // otherwise the queue's next cursor update counts it
-      ((AtomicInteger) PENDING_SENDS.get(queue)).decrementAndGet();
-    }
-  }
-
-  /** Counts an ended send as pending again, because the queue also ends each one that throws. */
-  public static void recountSend(Queue queue) {
-    ((AtomicInteger) PENDING_SENDS.get(queue)).incrementAndGet();
-  }
-
-  /** A queue turns its cursor cache back on only while it counts no other send as pending. */
-  public static void addPendingSends(Queue queue, int sends) {
-    ((AtomicInteger) PENDING_SENDS.get(queue)).addAndGet(sends);
   }
 
   /** Sleeps for up to {@code millis}, and without a topic's lock if the thread has it. */
@@ -174,16 +134,6 @@ public final class PrivateMembers {
     synchronized (lock) {
       return step.apply((List<MessageReference>) DISPATCHED.get(subscription));
     }
-  }
-
-  /** Those of a queue's undispatched messages that it dispatches first. */
-  public static PendingList redeliveries(QueueDispatchPendingList undispatched) {
-    return (PendingList) REDELIVERIES.get(undispatched);
-  }
-
-  /** The part of a queue's cursor that has the persistent messages. */
-  public static PendingMessageCursor persistent(PendingMessageCursor messages) {
-    return messages instanceof StoreQueueCursor both ? both.getPersistent() : messages;
   }
 
   /** The subscription's cursor for persistent messages of {@code topic}, if it has one now. */

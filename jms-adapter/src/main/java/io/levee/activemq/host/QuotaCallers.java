@@ -22,8 +22,6 @@ public final class QuotaCallers {
           frame(Queue.class, "moveMessageTo"),
           frame(SchedulerBroker.class, "scheduledJob"));
 
-  private static final Set<String> QUEUE_SEND = Set.of(frame(Queue.class, "checkUsage"));
-
   private QuotaCallers() {}
 
   /** Throws unless the ActiveMQ on the class path has every method. */
@@ -39,11 +37,6 @@ public final class QuotaCallers {
    */
   public static boolean isExempt() {
     return isCalledBy(EXEMPT);
-  }
-
-  /** Whether the caller is a queue that checks its limits for a send. */
-  public static boolean isQueueSend() {
-    return isCalledBy(QUEUE_SEND);
   }
 
   /** A frame matches by its name, so a method with any parameters will do. */

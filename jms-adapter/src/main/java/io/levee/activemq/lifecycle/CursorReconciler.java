@@ -5,6 +5,7 @@ import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.queue.PagedMessages;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;
@@ -16,14 +17,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.Lock;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
@@ -102,22 +101,13 @@ final class CursorReconciler {
     reopened = store;
   }
 
-  /** Does not rewind the cursor: the queue would take its paged-in messages for duplicates. */
   private void count(Queue queue, List<Position> positions) {
     if (positions.isEmpty()) {
       return;
     }
-    positions.forEach(queues.get(queue).session().cursors()::appeared);
+    positions.forEach(queues.get(queue).unread()::add);
     queue.getDestinationStatistics().getEnqueues().add(positions.size());
     queue.getDestinationStatistics().getMessages().add(positions.size());
-    if (PrivateMembers.persistent(queue.getMessages()) instanceof AbstractStoreCursor cursor) {
-      synchronized (cursor) {
-        if (cursor.isCacheEnabled()) { // a later send would overtake them
-          CursorMembers.disableCache(cursor);
-        }
-        CursorMembers.shrink(cursor, -positions.size());
-      }
-    }
   }
 
   private static List<Position> positionsAfter(
@@ -144,10 +134,10 @@ final class CursorReconciler {
   private void update(Destination destination) {
     try {
       if (destination instanceof Queue queue) {
-        CursorMembers.cancelRewind(queue);
-        dropRemoved(queue);
-        if (!added.get(queue).isEmpty()) {
-          append(queue, added.get(queue));
+        PagedMessages paged = new PagedMessages(queue);
+        paged.dropWaiting(message -> wasRemoved(message, queues.get(queue).id()));
+        if (queue.getMessages().isRecoveryRequired()) {
+          load(queues.get(queue), added.get(queue), paged);
         }
         queue.wakeup();
       } else if (destination instanceof Topic topic) {
@@ -163,52 +153,15 @@ final class CursorReconciler {
     }
   }
 
-  private void append(Queue queue, List<Position> positions) throws Exception {
-    Lock lock = CursorMembers.cursorLock(queue);
-    lock.lock();
-    try {
-      if (PrivateMembers.persistent(queue.getMessages()) instanceof AbstractStoreCursor) {
-        recount(queue.getMessages());
-      } else {
-        for (Position position : positions) {
-          load(queue, position);
-        }
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /** A VM or file cursor reads the store only when its queue starts. */
-  private void load(Queue queue, Position position) throws Exception {
-    Optional<Message> message =
-        queues.get(queue).session().messages().toJms(reopened.read(position).orElseThrow());
-    if (message.isPresent()) {
-      message.get().setRegionDestination(queue);
-      // No consumer can free space while the connectors are closed.
-      if (!queue.getMessages().tryAddMessageLast(message.get(), 50)) {
-        throw new IOException("The temporary store is full");
+  private void load(QueueStoreAdapter store, List<Position> positions, PagedMessages paged)
+      throws Exception {
+    for (Position position : positions) {
+      store.unread().remove(position);
+      Optional<Message> message = store.toJms(reopened.read(position).orElseThrow());
+      if (message.isPresent()) {
+        paged.append(message.get());
       }
-    }
-  }
-
-  private void dropRemoved(Queue queue) {
-    List<Lock> locks = List.of(CursorMembers.dispatchLock(queue), CursorMembers.pagedInLock(queue));
-    locks.forEach(Lock::lock);
-    try {
-      for (MessageReference each : List.copyOf(CursorMembers.pagedIn(queue).values())) {
-        if (each instanceof QueueMessageReference message
-            && !message.isAcked() // a prepared branch has it
-            && wasRemoved(message, queues.get(queue).id())
-            && CursorMembers.undispatched(queue).remove(message) != null
-            && message.dropIfLive()) {
-          CursorMembers.pagedIn(queue).remove(message);
-          queue.getDestinationStatistics().getDequeues().increment();
-          queue.getDestinationStatistics().getMessages().decrement();
-        }
-      }
-    } finally {
-      locks.forEach(Lock::unlock);
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
+import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.usage.MemoryUsage;
@@ -24,8 +24,8 @@ public final class MemoryCeiling {
 
   private static final Logger LOG = PlainLogger.of(MemoryCeiling.class);
 
-  /** The percentage of the broker's limit that any page may fill. */
-  private static final int SHARED = 100 + MemoryBudget.OVERDRAFT;
+  /** The percentage of the broker's limit that any page may fill, as in ActiveMQ's JMX browse. */
+  private static final int SHARED = 110;
 
   /** The part above {@link #SHARED} is for consumers that would otherwise have nothing. */
   private static final int CEILING = 120;
@@ -74,11 +74,17 @@ public final class MemoryCeiling {
     }
   }
 
-  /** Whether the ceiling applies. With a raised mark, an operator asks for ActiveMQ's paging. */
-  public static boolean covers(MessageRecoveryListener listener, MemoryUsage destination) {
-    return listener instanceof AbstractStoreCursor cursor
+  /**
+   * Whether a message needs a reservation. With a raised mark, an operator asks for ActiveMQ's
+   * paging. Below the mark, all pages at once cannot reach the limit with a small message each.
+   */
+  public static boolean covers(
+      MessageRecoveryListener listener, MemoryUsage destination, StoredMessage stored) {
+    return listener instanceof PendingMessageCursor cursor
         && cursor.getMemoryUsageHighWaterMark() <= MemoryBudget.MARK
-        && hasLimit(destination);
+        && hasLimit(destination)
+        && (stored.countedBytes() > percent(destination, 1)
+            || MemoryBudget.bytesBelow(MemoryBudget.MARK, destination.getParent()) <= 0);
   }
 
   private static boolean hasLimit(MemoryUsage destination) {
@@ -132,7 +138,7 @@ public final class MemoryCeiling {
   }
 
   private boolean grantReserve(Reservation wanted, boolean calls) {
-    if (calls && wanted.pager.isPurgedByCaller() && wanted.pager.holdsNothing()) {
+    if (calls && wanted.pager.isPurgedByCaller()) {
       return grant(wanted); // a purge is a way out of a full broker
     }
     MemoryUsage usage = wanted.pager.usage();
@@ -140,10 +146,7 @@ public final class MemoryCeiling {
     long extraBytes = extra != null && extra.isInMemory() ? extra.bytes : 0;
     // A message leaves as much room as it takes, so large ones cannot shut out small ones.
     boolean fits = used - extraBytes + 2 * wanted.bytes <= percent(usage, CEILING);
-    // A message that no selector matches would keep the extra place for good.
-    boolean mayBeExtra =
-        (extraBytes == 0 || used < percent(usage, SHARED))
-            && (wanted.bytes > percent(usage, 100) || !wanted.pager.waitsOnlyForMatches());
+    boolean mayBeExtra = extraBytes == 0 || used < percent(usage, SHARED);
     if (!(fits || mayBeExtra) || !wanted.isUrgent(calls)) {
       return false;
     }
@@ -214,9 +217,8 @@ public final class MemoryCeiling {
     return destination.getParent().getUsage() + uncounted.getUsage() + reservedBytes;
   }
 
-  /** Reads the limit without the usage's lock, under which ActiveMQ runs callbacks. */
   private static long percent(MemoryUsage destination, int percent) {
-    return (long) (destination.getParent().getLimiter().getLimit() * (percent / 100.0));
+    return (long) (MemoryBudget.limit(destination.getParent()) * (percent / 100.0));
   }
 
   /** The memory for one message, from before it is read until the broker counts it. */
@@ -270,9 +272,8 @@ public final class MemoryCeiling {
       if (calls && expiresAtMillis > 0 && expiresAtMillis < System.currentTimeMillis()) {
         return true;
       }
-      long limit = percent(pager.usage(), 100);
-      return (pager.holdsNothing() || pager.usage().getParent().getUsage() < limit)
-          && (pager.hasWaitingConsumer() || (calls && pager.isNeededByCaller(bytes > limit)));
+      return (pager.holdsNothing() || used(pager.usage()) < percent(pager.usage(), 100))
+          && pager.hasWaitingConsumer();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.levee.activemq.limit;
 import java.util.Optional;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.TransportConnection;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.transport.Transport;
 import org.apache.activemq.transport.TransportFilter;
 import org.apache.activemq.transport.vm.VMTransport;
@@ -14,6 +15,16 @@ public final class Protocols {
 
   public static boolean isAmqp(ConnectionContext context) {
     return hasFormat(context, "AmqpWireFormat");
+  }
+
+  /**
+   * Whether the broker's heap has a consumer's messages until it acknowledges them. The AMQP and
+   * STOMP connectors keep them, and a bridge or a {@code vm://} client is in the same heap.
+   */
+  public static boolean keepsDispatched(Subscription consumer) {
+    ConnectionContext context = consumer.getContext();
+    return context == null
+        || !(isRemote(context) && (hasFormat(context, "OpenWireFormat") || isMqtt(context)));
   }
 
   static boolean isMqtt(ConnectionContext context) {

@@ -13,7 +13,6 @@ import org.apache.activemq.broker.BrokerStoppedException;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.BaseDestination;
-import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.usage.StoreUsage;
 
 /**
@@ -53,25 +52,10 @@ final class QuotaUsage extends StoreUsage {
     return retrieveUsage() >= quota ? quota : getParent().getLimit();
   }
 
+  /** {@code storeUsageHighWaterMark} is a percentage of the broker's limit only. */
   @Override
   public boolean isFull(int highWaterMark) {
-    boolean full = isAtEitherLimit(highWaterMark);
-    if (full) {
-      countAsPending(-1);
-    }
-    return full;
-  }
-
-  /** {@code storeUsageHighWaterMark} is a percentage of the broker's limit only. */
-  private boolean isAtEitherLimit(int highWaterMark) {
     return getParent().isFull(highWaterMark) || holdsBackSend();
-  }
-
-  /** A queue would count a refused send for ever, so a send does not count until it has room. */
-  private void countAsPending(int sends) {
-    if (destination instanceof Queue queue && QuotaCallers.isQueueSend()) {
-      PrivateMembers.addPendingSends(queue, sends);
-    }
   }
 
   /** Whether the quota blocks or refuses the calling thread's send. */
@@ -94,14 +78,9 @@ final class QuotaUsage extends StoreUsage {
   /** Waits for both limits at once, so that neither is exceeded and the timeout runs only once. */
   @Override
   public boolean waitForSpace(long timeoutMillis, int highWaterMark) throws InterruptedException {
-    boolean room =
-        Boolean.FALSE.equals(gotRoom.get())
-            ? !isAtEitherLimit(highWaterMark)
-            : waitWhile(() -> isAtEitherLimit(highWaterMark), timeoutMillis);
-    if (room) {
-      countAsPending(1);
-    }
-    return room;
+    return Boolean.FALSE.equals(gotRoom.get())
+        ? !isFull(highWaterMark)
+        : waitWhile(() -> isFull(highWaterMark), timeoutMillis);
   }
 
   /**

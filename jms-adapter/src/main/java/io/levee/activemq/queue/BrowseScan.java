@@ -19,7 +19,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.MessageReference;
-import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.cursors.FilePendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
@@ -52,9 +51,8 @@ final class BrowseScan {
   boolean metExpired;
 
   private final BrokerService broker;
-  private final Queue queue;
+  private final LeveeQueue queue;
   private final QueueStoreAdapter store;
-  private final Browsers.Memory memory;
   private final long lastStored;
   private final long endOfSends;
 
@@ -72,17 +70,16 @@ final class BrowseScan {
   private Place endOfRound;
   private long roundBytes;
 
-  BrowseScan(Queue queue, QueueStoreAdapter store, Browsers.Memory memory) throws IOException {
+  BrowseScan(LeveeQueue queue) throws IOException {
     this.queue = queue;
-    this.store = store;
-    this.memory = memory;
+    this.store = queue.stored;
     broker = queue.createConnectionContext().getBroker().getBrokerService();
     long limit = broker.getSystemUsage().getMemoryUsage().getLimit();
     maxBytes = Math.min(limit > 0 ? limit : Long.MAX_VALUE, Runtime.getRuntime().maxMemory() / 16);
     // This waits for earlier sends and acknowledgements, so that the pages need not.
     Optional<DestinationInfo> found = store.read(open -> open.find(store.storeDestination()));
     lastStored = found.map(DestinationInfo::lastSequence).orElse(0L);
-    endOfSends = memory.nextSequence();
+    endOfSends = queue.nextSequence();
     largeBytes =
         Math.max(
             queue.getDestinationStatistics().getMessageSize().getMaxSize(),
@@ -92,7 +89,7 @@ final class BrowseScan {
   /** Returns null at the end. */
   Message next() throws IOException {
     for (Message message = nextOfEither(); message != null; message = nextOfEither()) {
-      MessageReference live = memory.pagedIn(message.getMessageId());
+      MessageReference live = queue.paged.get(message.getMessageId());
       if (live instanceof QueueMessageReference own && own.isAcked()) {
         continue; // in a transaction that is still open
       }
@@ -102,6 +99,8 @@ final class BrowseScan {
       }
       if (live != null) {
         message.setRedeliveryCounter(live.getRedeliveryCounter());
+      } else if (queue.getMessages() instanceof BacklogCursor backlog) {
+        backlog.restoreCounter(message);
       }
       message.setRegionDestination(queue);
       message.getMessageId().setDataLocator(DestinationStore.BROWSED);
@@ -162,17 +161,17 @@ final class BrowseScan {
     endOfRound = null;
     roundBytes = 0;
     Consumer<MessageReference> offer = each -> offer(each, next);
-    memory.pagedIn().forEach(offer);
-    PendingMessageCursor cursor = memory.unstored();
+    queue.pagedIn().forEach(offer);
+    PendingMessageCursor cursor = queue.paged.unstoredPart();
     if (!(cursor instanceof FilePendingMessageCursor file) || !readSpilled(file, offer)) {
       Predicate<Message> none =
           each -> {
             offer.accept(each);
             return false;
           };
-      memory.find(cursor, none, 0);
+      queue.findUnstored(_ -> {}, none, 0);
     }
-    memory.pagedIn().forEach(offer); // those that have left the cursor meanwhile
+    queue.pagedIn().forEach(offer); // those that have left the cursor meanwhile
     round = new SoftReference<>(next);
     return next;
   }

@@ -1,69 +1,44 @@
 package io.levee.activemq.queue;
 
 import io.levee.activemq.access.PlainLogger;
-import io.levee.activemq.destination.QueueStoreAdapter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.BaseDestination;
-import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.QueueBrowserSubscription;
 import org.apache.activemq.broker.region.Subscription;
-import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.util.InsertionCountList;
 import org.apache.activemq.command.Message;
-import org.apache.activemq.command.MessageId;
 import org.slf4j.Logger;
 
 /** The browsers of a queue. They take no part in its dispatch, and nothing is paged in for them. */
-public final class Browsers {
-
-  /** What the queue has outside the store. */
-  public interface Memory {
-    List<MessageReference> pagedIn();
-
-    /** Returns null if the message is not paged in. */
-    MessageReference pagedIn(MessageId id);
-
-    /** The part of the cursor that has the non-persistent messages. */
-    PendingMessageCursor unstored();
-
-    List<Message> find(PendingMessageCursor part, Predicate<Message> wanted, long bytes);
-
-    long nextSequence();
-  }
+final class Browsers {
 
   static final Logger LOG = PlainLogger.of(Browsers.class);
 
-  private final Queue queue;
-  private final QueueStoreAdapter store;
-  private final Memory memory;
+  private final LeveeQueue queue;
   private final Map<Subscription, Browse.Feed> feeds = new ConcurrentHashMap<>();
 
-  public Browsers(Queue queue, QueueStoreAdapter store, Memory memory) {
+  Browsers(LeveeQueue queue) {
     this.queue = queue;
-    this.store = store;
-    this.memory = memory;
   }
 
   /** Returns false if it is no browser. A bridge is none, because its acknowledgements remove. */
-  public boolean add(ConnectionContext context, Subscription consumer) throws Exception {
+  boolean add(ConnectionContext context, Subscription consumer) throws Exception {
     if (!(consumer instanceof QueueBrowserSubscription browser)
         || browser.getConsumerInfo().isNetworkSubscription()) {
       return false;
     }
-    feeds.put(
-        browser, Browse.of(browser).add(context, queue, new BrowseScan(queue, store, memory)));
+    feeds.put(browser, Browse.of(browser).add(context, queue, new BrowseScan(queue)));
     queue.getDestinationStatistics().getConsumers().increment();
     return true;
   }
 
   /** Returns false if {@link #add} has not taken it. */
-  public boolean remove(ConnectionContext context, Subscription consumer) throws Exception {
+  boolean remove(ConnectionContext context, Subscription consumer) throws Exception {
     Browse.Feed feed = feeds.remove(consumer);
     if (feed != null) {
       queue.getDestinationStatistics().getConsumers().decrement();
@@ -72,14 +47,14 @@ public final class Browsers {
     return feed != null;
   }
 
-  public List<Subscription> all() {
+  List<Subscription> all() {
     return List.copyOf(feeds.keySet());
   }
 
   /** Adds the first {@code max} messages to {@code result}, for JMX. */
-  public void browse(List<Message> result, int max) {
+  void browse(List<Message> result, int max) {
     try {
-      BrowseScan scan = new BrowseScan(queue, store, memory);
+      BrowseScan scan = new BrowseScan(queue);
       long bytes = 0;
       for (Message message = scan.next(); message != null; message = scan.next()) {
         if (result.size() >= max || bytes > scan.maxBytes) {

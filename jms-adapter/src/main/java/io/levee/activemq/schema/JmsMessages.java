@@ -7,19 +7,13 @@ import io.levee.store.ContentWriter;
 import io.levee.store.Message.Body;
 import io.levee.store.Message.Inline;
 import io.levee.store.MessageIdentity;
-import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
@@ -75,23 +69,6 @@ public final class JmsMessages {
     id.setEntryLocator(stored.position());
     id.setFutureOrSequenceLong(stored.position().sequence());
     return id;
-  }
-
-  /** Sorts a queue's messages. It reads each position once, because a commit may just set it. */
-  public static List<MessageReference> inStoreOrder(Stream<MessageReference> messages) {
-    return messages
-        .collect(Collectors.groupingBy(JmsMessages::sequence, TreeMap::new, Collectors.toList()))
-        .values()
-        .stream()
-        .flatMap(List::stream)
-        .toList();
-  }
-
-  /** A message that is not stored has the highest. */
-  public static long sequence(MessageReference message) {
-    return message.getMessage().getMessageId().getEntryLocator() instanceof Position at
-        ? at.sequence()
-        : Long.MAX_VALUE;
   }
 
   public static Bytes producer(ProducerId id) {

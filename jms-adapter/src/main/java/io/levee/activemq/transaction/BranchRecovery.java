@@ -21,10 +21,8 @@ import io.levee.store.StoreException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -112,7 +110,6 @@ public final class BranchRecovery {
     List<Message> additions = new ArrayList<>();
     ArrayList<MessageAck> acks = new ArrayList<>();
     List<Position> heldInQueues = new ArrayList<>();
-    Set<Destination> queues = new HashSet<>();
     List<BranchInfo> parts = index.partsOf(id);
     for (BranchOperation operation : operations(gate, id, parts)) {
       if (operation.destination().isEmpty()) {
@@ -125,12 +122,11 @@ public final class BranchRecovery {
       }
       if (operation.destination().orElseThrow().kind() == Destination.Kind.QUEUE) {
         operation.position().ifPresent(heldInQueues::add);
-        queues.add(operation.destination().orElseThrow());
       }
     }
     Optional<StoreException> refusal = gate.call(store -> index.commitRefusal(id));
     refusal.ifPresent(incomplete -> LOG.error("{}", incomplete.getMessage()));
-    prepared.recovered(id, heldInQueues, ids(queues), !parts.isEmpty(), refusal);
+    prepared.recovered(id, heldInQueues, !parts.isEmpty(), refusal);
     xid.setPreparedAcks(acks);
     BranchOwners.recover(
         listener,
@@ -138,14 +134,6 @@ public final class BranchRecovery {
         additions.toArray(Message[]::new),
         acks.toArray(MessageAck[]::new),
         gate.call(store -> store.dtx().owner(id)));
-  }
-
-  private Set<Integer> ids(Set<Destination> queues) throws IOException {
-    Set<Integer> ids = new HashSet<>();
-    for (Destination queue : queues) {
-      gate.call(store -> store.find(queue)).ifPresent(found -> ids.add(found.id()));
-    }
-    return ids;
   }
 
   /** Returns the operations of an in-doubt branch and of its parts. */

@@ -74,7 +74,6 @@ public final class BrokerTransaction implements BranchWork {
   private int batchOperations; // of the largest batch, like the next field
   private long batchBytes;
   private boolean preparing;
-  private volatile Runnable afterFirstSend = () -> {};
 
   BrokerTransaction(
       TransactionId id,
@@ -125,20 +124,6 @@ public final class BrokerTransaction implements BranchWork {
       joined = new ArrayList<>(1);
     }
     joined.add(more);
-  }
-
-  /**
-   * If the last send was the first, runs {@code action} after a one-phase commit, on its caller's
-   * thread and before the broker's own callbacks.
-   */
-  public synchronized void ifFirstSend(Runnable action) {
-    if (messages.size() == 1) {
-      afterFirstSend = action;
-    }
-  }
-
-  void committed() {
-    afterFirstSend.run();
   }
 
   /** Adds the jobs of one send: all of them, or none if it throws. */

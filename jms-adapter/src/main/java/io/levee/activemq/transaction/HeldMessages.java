@@ -10,7 +10,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Lock;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
@@ -18,11 +17,9 @@ import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.PrefetchSubscription;
-import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
-import org.apache.activemq.broker.region.cursors.QueueDispatchPendingList;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.MessageAck;
@@ -43,10 +40,17 @@ import org.apache.activemq.transaction.Transaction;
  */
 public final class HeldMessages {
 
+  /** Returns a message to its queue, ahead of all others. */
+  public interface QueueHead {
+    void putFirst(QueueMessageReference message);
+  }
+
   private final Broker next;
+  private final QueueHead head;
   private final Map<ConsumerId, Consumer> consumers = new ConcurrentHashMap<>();
 
-  public HeldMessages(Broker next) {
+  public HeldMessages(Broker next, QueueHead head) {
+    this.head = head;
     this.next = next;
   }
 
@@ -276,7 +280,8 @@ public final class HeldMessages {
         List<MessageReference> returning = release();
         if (!(subscription instanceof DurableTopicSubscription)) {
           for (int i = returning.size() - 1; i >= 0; i--) {
-            putFirst((QueueMessageReference) returning.get(i));
+            // The queue's own callback follows. It clears the acknowledgement, and wakes the queue.
+            head.putFirst((QueueMessageReference) returning.get(i));
           }
         } else if (!returning.isEmpty()) {
           reread(returning);
@@ -302,22 +307,5 @@ public final class HeldMessages {
   private static void forget(PendingMessageCursor cursor, MessageReference message) {
     cursor.rollback(message.getMessageId());
     cursor.clear();
-  }
-
-  /** The queue's own callback follows. It clears the acknowledgement, and wakes the queue. */
-  private static void putFirst(QueueMessageReference message) {
-    Queue queue = (Queue) message.getRegionDestination();
-    Lock lock = CursorMembers.dispatchLock(queue);
-    lock.lock();
-    try {
-      if (!message.isDropped()) { // by a purge
-        message.unlock();
-        message.incrementRedeliveryCounter();
-        PrivateMembers.redeliveries((QueueDispatchPendingList) CursorMembers.undispatched(queue))
-            .addMessageFirst(message);
-      }
-    } finally {
-      lock.unlock();
-    }
   }
 }

@@ -4,7 +4,6 @@ import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.PartIndex;
 import io.levee.dtx.BranchLocks;
-import io.levee.dtx.BranchLocks.Step;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.DtxStore;
@@ -38,21 +37,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class PreparedBranches {
 
-  /** The cursors of the queues, which must hear of what a recovered branch does. */
-  public interface Cursors {
-    /** Records a message that was stored without being announced, so the broker has to read it. */
-    void appeared(Position position);
+  /** The queues, which must hear of what a recovered branch does. */
+  public interface Queues {
 
-    /**
-     * Runs {@code step} with paging paused for these queues, and then runs their deferred pages.
-     */
-    <T, E extends Exception> T whilePaused(Set<Integer> destinationIds, Step<T, E> step) throws E;
+    /** Makes a queue read a message that was stored or freed without being announced. */
+    void add(Position position);
 
-    /** Call before a rollback returns the message at {@code position} to its queue. */
-    void expect(Position position);
-
-    /** Call after that rollback. {@code back} is false if it failed. */
-    void settle(Position position, boolean back);
+    /** Keeps a queue from reading a held message by itself when a rollback frees it. */
+    void exclude(Position position);
   }
 
   /**
@@ -60,17 +52,15 @@ public final class PreparedBranches {
    *
    * @param beforeCommit may throw to refuse the commit, which leaves the branch in doubt
    * @param announcement tells the queues about the committed messages; for a recovered branch it
-   *     only updates the cursors, and the broker makes the queues reread the store
+   *     only makes them unread, and the broker wakes the queues
    * @param heldInQueues the messages that no consumer has, and that the broker counts again after a
    *     rollback; empty unless the branch was recovered at the start
-   * @param queues the ids of the queues that it changes; empty unless it was recovered at the start
    * @param hasParts whether {@link BranchParts} have to follow its outcome
    */
   private record Branch(
       Runnable beforeCommit,
       ObjIntConsumer<Receipt> announcement,
       List<Position> heldInQueues,
-      Set<Integer> queues,
       boolean hasParts) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(PreparedBranches.class);
@@ -78,16 +68,16 @@ public final class PreparedBranches {
       "{} was {} by an operator; its transaction manager may have decided otherwise";
 
   private final StoreGate gate;
-  private final Cursors cursors;
+  private final Queues queues;
   private final Map<BranchId, Branch> known = new ConcurrentHashMap<>();
   private final BranchLocks turns = new BranchLocks();
   private final DismissedMessages dismissed;
   private final Set<BranchId> unlisted = ConcurrentHashMap.newKeySet();
   private final Map<Integer, AtomicInteger> notReturned = new ConcurrentHashMap<>();
 
-  public PreparedBranches(StoreGate gate, Cursors cursors) {
+  public PreparedBranches(StoreGate gate, Queues queues) {
     this.gate = gate;
-    this.cursors = cursors;
+    this.queues = queues;
     this.dismissed = new DismissedMessages(gate);
   }
 
@@ -108,9 +98,7 @@ public final class PreparedBranches {
   }
 
   private void track(BranchId id, BranchWork work) {
-    known.put(
-        id,
-        new Branch(work::beforeBranchCommit, work::announce, List.of(), Set.of(), work.hasParts()));
+    known.put(id, new Branch(work::beforeBranchCommit, work::announce, List.of(), work.hasParts()));
   }
 
   /**
@@ -120,7 +108,6 @@ public final class PreparedBranches {
   void recovered(
       BranchId id,
       List<Position> heldInQueues,
-      Set<Integer> queues,
       boolean hasParts,
       Optional<StoreException> refusal) {
     Set<Position> held = Set.copyOf(heldInQueues);
@@ -136,7 +123,6 @@ public final class PreparedBranches {
             beforeCommit,
             (receipt, part) -> appear(receipt, held),
             heldInQueues.stream().filter(position -> !dismissed.contains(position)).toList(),
-            queues,
             hasParts));
   }
 
@@ -148,16 +134,13 @@ public final class PreparedBranches {
     BranchParts.recover(reopened, ids(), (receipt, part) -> appear(receipt, Set.of()));
   }
 
-  /**
-   * Tells the queue cursors where a branch stored its messages, so that they read them from the
-   * store.
-   */
+  /** Tells the queues where a branch has stored its messages. */
   private void appear(Receipt receipt, Set<Position> held) {
     receipt.outcomes().stream()
         .filter(outcome -> outcome.status() == Status.APPLIED)
         .flatMap(outcome -> outcome.position().stream())
         .filter(position -> !held.contains(position))
-        .forEach(cursors::appeared);
+        .forEach(queues::add);
   }
 
   public boolean isEmpty() {
@@ -168,22 +151,9 @@ public final class PreparedBranches {
     return known.containsKey(id);
   }
 
-  /** Runs one step at a time for each branch, {@link #withoutPaging}. */
+  /** Runs one step at a time for each branch. */
   public <T, E extends Exception> T inTurn(BranchId id, BranchLocks.Step<T, E> step) throws E {
-    return turns.take(id, () -> withoutPaging(id, step));
-  }
-
-  /**
-   * Runs {@code step}, which ends a branch in the store and in the broker. A queue counts the
-   * messages of a recovered branch only after the store shows them. If it paged them in before, it
-   * could count down to zero, turn its cache on, and never read its other messages.
-   */
-  public <T, E extends Exception> T withoutPaging(BranchId id, BranchLocks.Step<T, E> step)
-      throws E {
-    Branch branch = known.get(id);
-    return branch == null || branch.queues().isEmpty()
-        ? step.run()
-        : cursors.whilePaused(branch.queues(), step);
+    return turns.take(id, step);
   }
 
   /** Commits a branch; does nothing for one that had nothing to store. */
@@ -234,17 +204,11 @@ public final class PreparedBranches {
     List<Position> unwanted = dismissedBy(id, branch);
     List<Position> returning =
         branch.heldInQueues().stream().filter(position -> !dismissed.contains(position)).toList();
-    returning.forEach(cursors::expect);
-    boolean back = false;
-    try {
-      unlessEnded(() -> gate.run(store -> end.accept(store.dtx())));
-      finishParts(id, branch);
-      back = true;
-    } finally {
-      for (Position position : returning) {
-        cursors.settle(position, back);
-      }
-    }
+    returning.forEach(queues::exclude);
+    unwanted.forEach(queues::exclude);
+    unlessEnded(() -> gate.run(store -> end.accept(store.dtx())));
+    finishParts(id, branch);
+    returning.forEach(queues::add);
     known.remove(id);
     branch.heldInQueues().stream()
         .filter(dismissed::contains)

@@ -167,17 +167,11 @@ public final class TransactionStoreAdapter implements TransactionStore {
       preCommit.run();
     }
     if (wasPrepared) {
-      prepared.withoutPaging(
-          BrokerXid.branch(id),
-          () -> {
-            endForOperator(id, PreparedBranches::forceCommit);
-            runUninterrupted(postCommit);
-            return null;
-          });
+      endForOperator(id, PreparedBranches::forceCommit);
     } else {
       commitCollected(id, CommitDurability.SYNC);
-      runUninterrupted(postCommit);
     }
+    runUninterrupted(postCommit);
   }
 
   /**
@@ -206,7 +200,6 @@ public final class TransactionStoreAdapter implements TransactionStore {
     try {
       if (beginEnding(id, ended)) {
         ended.commit(durability);
-        ended.committed();
       }
     } catch (StoreException e) {
       throw gate.translated(e);

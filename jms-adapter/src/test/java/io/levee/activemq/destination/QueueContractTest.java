@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.StartedAdapter;
+import io.levee.store.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -43,17 +44,6 @@ final class QueueContractTest extends QueueCase {
     assertThat(next(3)).isEqualTo(numbers(4, 6));
     assertThat(next(3)).isEqualTo(numbers(7, 7));
     assertThat(next(3)).isEmpty();
-  }
-
-  @Test
-  void readingGoesOnBehindAllThatTheQueueKeepsWhateverItNamesAsTheLast() throws Exception {
-    listen();
-    sendAll(queue, 1, 3);
-    announced.get(0).onCompletion.run();
-    announced.get(1).onCompletion.run();
-    queue.setBatch(announced.get(0).message.getMessageId());
-    announced.get(2).onCompletion.run();
-    assertThat(next(3)).isEqualTo(numbers(3, 3));
   }
 
   @Test
@@ -104,7 +94,6 @@ final class QueueContractTest extends QueueCase {
   void aBatchThatWasSetIsFollowedByWhatComesAfterIt() throws Exception {
     listen();
     sendAll(queue, 1, 5);
-    announced.forEach(added -> added.onCompletion.run());
     queue.setBatch(announced.get(2).message.getMessageId());
     assertThat(next(10)).isEqualTo(numbers(4, 5));
   }
@@ -113,7 +102,6 @@ final class QueueContractTest extends QueueCase {
   void pagesDoNotBeginAnewBehindADuplicate() throws Exception {
     listen();
     sendAll(queue, 1, 4);
-    announced.forEach(added -> added.onCompletion.run());
     next(2);
     Message duplicate = message(QUEUE, 1);
     queue.addMessage(CONTEXT, duplicate);
@@ -121,26 +109,23 @@ final class QueueContractTest extends QueueCase {
     assertThat(next(10)).isEqualTo(numbers(3, 4));
   }
 
+  /** The queue's cursor gets each new message from its send, and would then have it twice. */
   @Test
-  void whatTheQueueHasNotPutIntoItsCursorIsNotPagedIn() throws Exception {
+  void theQueueReadsOnlyWhatItHasLeftToTheStore() throws Exception {
+    QueueStoreAdapter store = (QueueStoreAdapter) queue;
+    sendAll(queue, 1, 2);
+    store.startWithBacklog();
     listen();
-    sendAll(queue, 1, 4);
-    announced.get(0).onCompletion.run();
-    announced.get(1).onCompletion.run();
-    announced.get(3).onCompletion.run();
-    assertThat(next(10)).isEqualTo(numbers(1, 2));
-    announced.get(2).onCompletion.run();
-    assertThat(next(10)).isEqualTo(numbers(3, 4));
-  }
+    sendAll(queue, 3, 6);
+    for (int index : List.of(3, 1)) {
+      store.unread().add((Position) announced.get(index).message.getMessageId().getEntryLocator());
+    }
 
-  @Test
-  void aBatchIsNotSetBeyondWhatTheQueueHasNotPutIntoItsCursor() throws Exception {
-    listen();
-    sendAll(queue, 1, 4);
-    announced.get(0).onCompletion.run();
-    queue.setBatch(announced.get(3).message.getMessageId());
-    announced.subList(1, 4).forEach(added -> added.onCompletion.run());
-    assertThat(next(10)).isEqualTo(numbers(2, 4));
+    RecordingRecoveryListener read = new RecordingRecoveryListener();
+    store.readUnread(10, store.beginScan(), _ -> true, read);
+
+    assertThat(read.numbers()).containsExactly(1L, 2L, 4L, 6L);
+    assertThat(store.unread().isEmpty()).isTrue();
   }
 
   @Test

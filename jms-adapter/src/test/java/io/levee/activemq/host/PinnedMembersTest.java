@@ -24,7 +24,6 @@ final class PinnedMembersTest {
       AbstractJDBCLocker.statements
       AbstractPendingMessageCursor.last
       AbstractStoreCursor.batchList
-      AbstractStoreCursor.lastCachedIds
       AbstractStoreCursor.size
       AbstractSubscription.selectorExpression
       BrokerService.destinationFactory
@@ -34,7 +33,6 @@ final class PinnedMembersTest {
       PrefetchSubscription.dispatchLock
       PrefetchSubscription.dispatched
       PrefetchSubscription.pendingLock
-      Queue.checkUsage
       Queue.dispatchPendingList
       Queue.dispatchSelector
       Queue.doPendingCursorAdditions
@@ -44,15 +42,12 @@ final class PinnedMembersTest {
       Queue.pagedInMessages
       Queue.pagedInMessagesLock
       Queue.pagedInPendingDispatchLock
-      Queue.pendingSends
-      Queue.resetNeeded
       Queue.sendLock
       QueueDispatchPendingList.redeliveredWaitingDispatch
       RegionBroker.sequenceGenerator
       SchedulerBroker.scheduledJob
       SecurityContext.getAuthenticatedUserName
       StoreDurableSubscriberCursor.topics
-      StoreQueueCursor.pendingCount
       Topic.iterate
       Topic.sendLock
       TopicRegion.cleanupTask

@@ -160,20 +160,6 @@ final class XaContractTest extends TransactionCase {
     assertThat(next(queue, 10)).isEmpty();
   }
 
-  /** The broker was not told of it, and may take all for known that came before. */
-  @Test
-  void whatARecoveredBranchAddsIsReadThoughTheQueueKeepsWhatCameBehindIt() throws Exception {
-    send(queue, 1, xid(1));
-    prepareAndRecover(xid(1));
-    commit(xid(1));
-    Message behind = message(QUEUE, 2);
-    queue.addMessage(CONTEXT, behind);
-
-    queue.setBatch(behind.getMessageId());
-
-    assertThat(next(queue, 10)).contains(1L);
-  }
-
   @Test
   void aRecoveredBranchThatAddsNothingNewHasNothingReadAgain() throws Exception {
     send(queue, 1, xid(1));

@@ -12,8 +12,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.Jms;
 import io.levee.Pages;
-import io.levee.activemq.host.CursorMembers;
-import io.levee.activemq.host.PrivateMembers;
 import io.levee.engine.Durability;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -32,7 +30,6 @@ import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -275,8 +272,7 @@ final class ReopenedStoreTest extends ReopeningCase {
   @Test
   void aPageThatMeetsTheFailureKeepsItsEarlierMessages() throws Exception {
     Queue queue = (Queue) broker.getDestination(QUEUE);
-    CursorMembers.disableCache(
-        (AbstractStoreCursor) PrivateMembers.persistent(queue.getMessages()));
+    queue.getMessages().setUseCache(false);
     send("second");
     failUnnoticed();
 

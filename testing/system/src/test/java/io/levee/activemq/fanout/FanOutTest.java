@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.Jms;
 import io.levee.activemq.PowerCutCase;
 import io.levee.activemq.TopicLogPolicy;
+import io.levee.activemq.queue.PagedMessages;
 import io.levee.activemq.schema.BrokerCollections;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -39,7 +40,6 @@ import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Topic;
-import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
@@ -361,7 +361,7 @@ final class FanOutTest extends PowerCutCase {
     startWithQueues(false);
     Queue queue = unwrap(QUEUES.get(0), Queue.class);
     // On another thread, this listener would spill a non-persistent message right after its send.
-    var spilling = (UsageListener) ((StoreQueueCursor) queue.getMessages()).getNonPersistent();
+    var spilling = (UsageListener) new PagedMessages(queue).unstoredPart();
     queue.getMemoryUsage().removeUsageListener(spilling);
     ActiveMQConnection connection = connect();
     connection.setAlwaysSyncSend(true);

@@ -43,7 +43,7 @@ final class MemoryBudgetTest extends MemoryCase {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aQueueStillDispatchesWhileStalledConsumersFillTheMemory(boolean optimizedDispatch)
+  void stalledConsumersGetTheirPrefetchAndLeaveRoomForOthers(boolean optimizedDispatch)
       throws Exception {
     policy.setOptimizedDispatch(optimizedDispatch);
     startBroker();
@@ -55,11 +55,12 @@ final class MemoryBudgetTest extends MemoryCase {
     }
     for (ActiveMQQueue queue : queues) {
       consumers.add(stalled.createConsumer(queue));
-      until(() -> region(queue).getDestinationStatistics().getInflight().getCount() > 0);
+      until(() -> inFlight(queue) == 30);
     }
-    until(() -> memoryPercent() >= 100);
+    until(() -> memoryPercent() < 80);
+    assertFlows();
 
-    for (int i = consumers.size() - 1; i >= 0; i--) { // those that hold least first
+    for (int i = consumers.size() - 1; i >= 0; i--) {
       expect(consumers.get(i), 0, 30);
     }
 
@@ -71,34 +72,28 @@ final class MemoryBudgetTest extends MemoryCase {
   @Test
   void aBatchThatWasNotCachedIsDispatchedWhileTheMemoryIsFull() throws Exception {
     startBroker();
-    reachTheMark();
-    ActiveMQQueue backlog = new ActiveMQQueue("backlog");
-    publish(QUEUE, 0, 8);
-    publish(backlog, 0, 30);
-    MessageConsumer stalled =
-        connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(backlog);
-    until(() -> memoryPercent() >= 100);
+    occupy(75);
+    publish(QUEUE, 0, 60);
+    occupy(25);
 
     acknowledgeBatch(
-        connect("batches").createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE), 0, 8);
-
-    expect(stalled, 0, 30);
+        connect("batches").createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE), 0, 60);
   }
 
   @Test
-  void aBatchGoesOnWhenAnotherQueueFreesTheMemory() throws Exception {
+  void aLocalBatchGoesOnWhenTheMemoryIsFreed() throws Exception {
     startBroker();
-    List<MessageConsumer> stalled = stallConsumers();
+    occupy(85);
     publish(QUEUE, 0, 40);
-    Session batches = connect("batches").createSession(Session.SESSION_TRANSACTED);
+    Session batches = connectLocally("batches").createSession(Session.SESSION_TRANSACTED);
     MessageConsumer consumer = batches.createConsumer(QUEUE);
-    until(() -> memoryPercent() >= 100);
+    until(() -> inFlight(QUEUE) >= 3 && !region(QUEUE).iterate());
+    assertThat(inFlight(QUEUE)).isLessThan(10);
 
-    expect(stalled.get(0), 0, 42);
+    occupy(-85);
 
     expect(consumer, 0, 40);
     batches.commit();
-    expect(stalled.get(1), 0, 42);
     assertNothingIsLeft();
   }
 
@@ -194,8 +189,8 @@ final class MemoryBudgetTest extends MemoryCase {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, 66", "true, 16", "true, 26"})
-  void aPrioritizedQueueOrdersAllPrioritiesAsOnKahaDb(boolean atTheMark, int count)
+  @CsvSource({"false, 66", "true, 16", "true, 26", "false, 200"})
+  void aPrioritizedQueueOrdersAllPrioritiesAtAnyDepth(boolean atTheMark, int count)
       throws Exception {
     startBroker();
     if (atTheMark) {
@@ -211,7 +206,7 @@ final class MemoryBudgetTest extends MemoryCase {
       sender.commit();
     }
 
-    assertThat(memoryPercent()).isLessThan(91);
+    assertThat(memoryPercent()).isLessThan(75);
     assertDelivers(QUEUE, 0, count);
     until(() -> region(QUEUE).getMemoryUsage().getUsage() == 0);
   }
@@ -230,20 +225,14 @@ final class MemoryBudgetTest extends MemoryCase {
   }
 
   @Test
-  void aLookupOnAFullBrokerPagesInOnlyOneMessage() throws Exception {
+  void aLookupPagesNothingIn() throws Exception {
+    policy.setUseCache(false);
     startBroker();
-    reachTheMark();
-    ActiveMQQueue backlog = new ActiveMQQueue("backlog");
     publish(QUEUE, 0, 20);
-    publish(backlog, 0, 30);
-    MessageConsumer stalled =
-        connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(backlog);
-    until(() -> memoryPercent() >= 100);
 
     assertThat(region(QUEUE).getMessage("ID:absent:1:1:1:1")).isNull();
 
-    assertThat(region(QUEUE).getMemoryUsage().getUsage()).isLessThan(2L * BODY_BYTES);
-    expect(stalled, 0, 30);
+    assertThat(region(QUEUE).getMemoryUsage().getUsage()).isZero();
     assertDelivers(QUEUE, 0, 20);
   }
 
@@ -334,7 +323,7 @@ final class MemoryBudgetTest extends MemoryCase {
     assertNothingIsLeft();
   }
 
-  /** Their prefetches hold 84 % of the memory. */
+  /** Their prefetches would fill 84 % of the memory. */
   private List<MessageConsumer> stallConsumers() throws Exception {
     Session stalled = connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE);
     List<MessageConsumer> consumers = new ArrayList<>();

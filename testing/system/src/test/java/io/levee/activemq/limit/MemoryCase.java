@@ -23,6 +23,7 @@ import org.apache.activemq.command.ActiveMQBytesMessage;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.MessageId;
+import org.apache.activemq.usage.MemoryUsage;
 
 /**
  * Backlogs of several times the broker's memory. A send that finds the memory full fails, so every
@@ -58,7 +59,7 @@ abstract class MemoryCase extends FaultCase {
     ActiveMQQueue abandoned = new ActiveMQQueue("abandoned");
     ActiveMQQueue held = new ActiveMQQueue("held");
     publish(abandoned, 0, 80);
-    connect("holder").createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(held);
+    connectLocally("holder").createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(held);
     publish(held, 0, 3);
     assertThat(memoryPercent()).isBetween(70, 72);
   }
@@ -74,6 +75,28 @@ abstract class MemoryCase extends FaultCase {
     factory.setAlwaysSyncSend(true);
     factory.setClientID(name);
     return open(factory);
+  }
+
+  /** A client in the broker's heap, where its messages stay until it acknowledges them. */
+  Connection connectLocally(String name) throws JMSException {
+    ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(broker.getVmConnectorURI());
+    factory.setAlwaysSyncSend(true);
+    factory.setClientID(name);
+    return open(factory);
+  }
+
+  /** Takes memory that the broker cannot free, as non-persistent messages would. */
+  void occupy(int percent) {
+    MemoryUsage usage = broker.getSystemUsage().getMemoryUsage();
+    if (percent > 0) {
+      usage.increaseUsage(MEMORY_BYTES / 100L * percent + percent);
+    } else {
+      usage.decreaseUsage(MEMORY_BYTES / 100L * -percent - percent);
+    }
+  }
+
+  long inFlight(ActiveMQQueue queue) throws Exception {
+    return region(queue).getDestinationStatistics().getInflight().getCount();
   }
 
   static List<ActiveMQQueue> queues(int count) {

@@ -61,7 +61,8 @@ final class MemoryCeilingTest extends MemoryCase {
     for (ActiveMQDestination destination : all) {
       work(destination);
     }
-    until(() -> memoryPercent() >= 110);
+    until(() -> received.size() >= 12);
+    assertThat(received).as("of 9 %% each").hasSizeLessThanOrEqualTo(14);
     acknowledge(all.size());
 
     assertNothingIsLeft();
@@ -71,17 +72,19 @@ final class MemoryCeilingTest extends MemoryCase {
   @Test
   void queuesThatPageAtOnceStayBelowTheCeiling() throws Exception {
     startUncached();
-    List<Thread> browsers = new ArrayList<>();
-    for (int i = 0; i < 30; i++) {
-      browsers.add(new Thread(broker.getDestination(backlog(false, "d" + i, 26))::browse));
+    List<Thread> pagers = new ArrayList<>();
+    for (ActiveMQDestination name : backlogs(30, 26)) {
+      var queue = broker.getDestination(name);
+      pagers.add(new Thread(() -> Pages.pageIn(queue, 1)));
     }
 
-    browsers.forEach(Thread::start);
-    for (Thread browser : browsers) {
-      browser.join();
+    pagers.forEach(Thread::start);
+    for (Thread pager : pagers) {
+      pager.join();
     }
 
-    assertThat(memoryPercent()).isBetween(78, 110);
+    until(() -> peak.get() >= 52);
+    assertThat(peak.get()).isLessThanOrEqualTo(110);
   }
 
   @Test
@@ -106,7 +109,7 @@ final class MemoryCeilingTest extends MemoryCase {
       workers.createSession().createConsumer(queue, "missing = 1");
       broker.getDestination(queue).iterate();
     }
-    until(() -> memoryPercent() >= 100);
+    until(() -> memoryPercent() < 90);
 
     work(consumed);
     acknowledge(2);
@@ -161,7 +164,7 @@ final class MemoryCeilingTest extends MemoryCase {
       work(queue);
       broker.getDestination(queue).iterate();
     }
-    until(() -> memoryPercent() >= 110);
+    until(() -> received.size() >= 12);
     return (ActiveMQQueue) purged;
   }
 
@@ -299,7 +302,7 @@ final class MemoryCeilingTest extends MemoryCase {
   private void startUncached() throws Exception {
     policy.setUseCache(false);
     startBroker();
-    workers = connect("workers");
+    workers = connectLocally("workers");
     UsageListener gauge = (_, _, percent) -> peak.accumulateAndGet(percent, Math::max);
     broker.getSystemUsage().getMemoryUsage().addUsageListener(gauge);
   }

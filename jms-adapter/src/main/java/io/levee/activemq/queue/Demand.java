@@ -1,11 +1,11 @@
-package io.levee.activemq.lookahead;
+package io.levee.activemq.queue;
 
 import io.levee.activemq.access.PlainLogger;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Subscription;
@@ -14,14 +14,13 @@ import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.NonCachedMessageEvaluationContext;
 import org.slf4j.Logger;
 
-/**
- * The consumers of one {@link SelectorScan} that had room at the start of the last {@link Pass}.
- */
+/** The consumers of one {@link SelectorScan} that have room during a {@link Pass}. */
 final class Demand {
 
   private static final Logger LOG = PlainLogger.of(Demand.class);
 
   final List<Subscription> consumers;
+  final boolean isBridge;
 
   /** Whether an XPath expression or an authorization policy may look at a message's body. */
   final boolean readsBodies;
@@ -38,14 +37,15 @@ final class Demand {
   Demand(Queue queue, SelectorScan selection, List<Subscription> consumers) {
     this.queue = queue;
     this.selection = selection;
-    this.consumers = new CopyOnWriteArrayList<>(consumers); // producers read it without a lock
+    this.consumers = new ArrayList<>(consumers);
     this.sample = consumers.getFirst();
+    this.isBridge = Lookahead.isBridge(sample);
     this.readsBodies =
         selection.selectsBodies || sample.getContext().getMessageAuthorizationPolicy() != null;
   }
 
   void begin(int priority) {
-    progress = selection.at(priority);
+    progress = selection.at(priority, isBridge);
     from = progress.begin(group -> consumerFor(group).isPresent());
   }
 
@@ -57,24 +57,22 @@ final class Demand {
   }
 
   boolean matches(MessageEvaluationContext context) {
+    return matches(sample, context);
+  }
+
+  static boolean matches(Subscription consumer, MessageEvaluationContext context) {
     MessageReference message = context.getMessageReference();
     try {
-      return sample.matches(message, context);
+      return consumer.matches(message, context);
     } catch (IOException e) {
       LOG.debug("Leaving the malformed message {} to the page", message.getMessageId(), e);
       return false;
     }
   }
 
-  /** Whether the page has a match of {@code group}, or with null one for any consumer. */
-  boolean waitsInPage(String group) {
-    return selection.groupsIn(queue, sample).contains(group);
-  }
-
-  /** Whether this priority has nothing for a consumer up to the sequence {@code last}. */
-  boolean hasRead(int priority, long last) {
-    begin(priority);
-    return from >= last;
+  /** Whether earlier messages of {@code group}, which may be null, wait for their owner. */
+  boolean defers(String group) {
+    return group != null && selection.defers(group);
   }
 
   /** Returns the consumer for a message of {@code group}, which may be null. */
@@ -83,14 +81,6 @@ final class Demand {
     return consumers.stream()
         .filter(each -> owner == null || owner.equals(each.getConsumerInfo().getConsumerId()))
         .min(Comparator.comparingInt(this::rank).thenComparingInt(Subscription::getInFlightSize));
-  }
-
-  /**
-   * As {@link #consumerFor}, on a producer's thread. A synchronous dispatch would make it wait for
-   * the consumer's socket.
-   */
-  Optional<Subscription> shortcutFor(String group) {
-    return consumerFor(group).filter(each -> each.getConsumerInfo().isDispatchAsync());
   }
 
   private int rank(Subscription consumer) {

@@ -1,4 +1,4 @@
-package io.levee.activemq.lookahead;
+package io.levee.activemq.queue;
 
 import static io.levee.Branches.prepareBranch;
 import static io.levee.Branches.xid;
@@ -7,8 +7,8 @@ import static io.levee.Tasks.until;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.system.TestBroker;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -22,7 +22,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
@@ -121,7 +125,7 @@ final class LookaheadTest extends LookaheadCase {
     CompletableFuture<Void> socket = reads ? completedFuture(null) : new CompletableFuture<>();
     holdDispatchOf("other", socket);
     session(1000, Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE, "JMSType = 'other'");
-    until(() -> queue().getMemoryUsage().getPercentUsage() >= 70);
+    until(() -> queue().getConsumers().getFirst().getDispatchedCounter() >= (reads ? BACKLOG : 1));
     Session session = session(1000, Session.SESSION_TRANSACTED);
     MessageConsumer consumer = session.createConsumer(QUEUE, WANTED);
 
@@ -281,6 +285,71 @@ final class LookaheadTest extends LookaheadCase {
     assertOnlyLeft(0, BACKLOG);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {DeliveryMode.PERSISTENT, DeliveryMode.NON_PERSISTENT})
+  void aGroupKeepsItsOrderAcrossClosedConsumersWithoutABacklog(int mode) throws Exception {
+    start();
+    send(
+        "any",
+        0,
+        8,
+        (number, message, producer) -> {
+          message.setStringProperty("JMSXGroupID", "account");
+          producer.setDeliveryMode(mode);
+        });
+    for (int prefetch : new int[] {8, 3, 1}) {
+      try (MessageConsumer consumer = consumer(prefetch, null)) {
+        until(() -> ((ActiveMQMessageConsumer) consumer).getMessageSize() == prefetch);
+      }
+      awaitClose();
+    }
+
+    assertOnlyLeft(0, 8);
+  }
+
+  /** Each caller's selector records the order in which it meets the messages. */
+  @Test
+  void aNewSelectorWaitsForTheRunningReadInsteadOfRestartingIt() throws Exception {
+    int stale = 4_000;
+    Map<Object, Integer> first = new ConcurrentHashMap<>();
+    Map<Object, Integer> later = new ConcurrentHashMap<>();
+    Semaphore mayPassTheMiddle = new Semaphore(0);
+    AtomicBoolean overtaken = new AtomicBoolean();
+    FunctionCallExpression.registerFunction(
+        "FIRST",
+        new Counter(
+            first,
+            number -> {
+              if (number.equals(stale / 2)) {
+                mayPassTheMiddle.acquireUninterruptibly();
+                LockSupport.parkNanos(20_000_000); // which ends this pass
+              }
+            }));
+    FunctionCallExpression.registerFunction(
+        "LATER",
+        new Counter(later, _ -> overtaken.compareAndSet(false, !first.containsKey(stale))));
+    try {
+      start(policy -> policy.setUseCache(false));
+      send("other", 0, stale + 3);
+      MessageConsumer waiting = consumer(1, "FIRST(number) AND number = " + stale);
+      until(() -> first.containsKey(stale / 2));
+      MessageConsumer second = consumer(1, "LATER(number) AND number = " + (stale + 1));
+      MessageConsumer third = consumer(1, "LATER(number) AND number = " + (stale + 2));
+
+      mayPassTheMiddle.release();
+
+      expect(waiting, stale, stale + 1);
+      expect(second, stale + 1, stale + 2);
+      expect(third, stale + 2, stale + 3);
+      assertThat(overtaken).isFalse();
+      assertThat(later).containsEntry(stale / 2, 2);
+    } finally {
+      mayPassTheMiddle.release();
+      FunctionCallExpression.deregisterFunction("FIRST");
+      FunctionCallExpression.deregisterFunction("LATER");
+    }
+  }
+
   @Test
   void aRejectedMessageIsNotExaminedAgainAfterSendsAndReconnects() throws Exception {
     Map<Object, Integer> examined = new ConcurrentHashMap<>();
@@ -302,7 +371,13 @@ final class LookaheadTest extends LookaheadCase {
   }
 
   /** A selector function that counts its calls for each argument. */
-  private record Counter(Map<Object, Integer> calls) implements FilterFunction {
+  private record Counter(Map<Object, Integer> calls, Consumer<Object> after)
+      implements FilterFunction {
+
+    Counter(Map<Object, Integer> calls) {
+      this(calls, _ -> {});
+    }
+
     @Override
     public boolean isValid(FunctionCallExpression call) {
       return true;
@@ -316,22 +391,11 @@ final class LookaheadTest extends LookaheadCase {
     @Override
     public Object evaluate(FunctionCallExpression call, MessageEvaluationContext message)
         throws JMSException {
-      calls.merge(call.getArgument(0).evaluate(message), 1, Integer::sum);
+      Object argument = call.getArgument(0).evaluate(message);
+      calls.merge(argument, 1, Integer::sum);
+      after.accept(argument);
       return true;
     }
-  }
-
-  @Test
-  void consumedMessagesAreForgotten() throws Exception {
-    start(policy -> policy.setUseCache(false));
-    send("other", 0, BACKLOG);
-    send("wanted", 1000, 3000);
-
-    expect(consumer(10, WANTED), 1000, 3000);
-
-    assertThat(((QueueStoreAdapter) queue().getMessageStore()).cursor().takenToCheck())
-        .hasSizeLessThan(1000);
-    assertOnlyLeft(0, BACKLOG);
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.levee.activemq.lookahead;
+package io.levee.activemq.queue;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,11 +14,27 @@ import java.util.function.Predicate;
  */
 final class ScanProgress {
 
+  /** A selector that has examined this many messages in vain is no longer finding any. */
+  static final int NEAR = 1_000;
+
   private static final int MAX_DEFERRED = 4_096;
 
   private final Map<String, Long> deferred = new HashMap<>();
   private final Set<String> resumed = new HashSet<>();
   private long after;
+  private int misses;
+
+  ScanProgress(boolean finding) {
+    misses = finding ? 0 : NEAR;
+  }
+
+  boolean isFinding() {
+    return misses < NEAR;
+  }
+
+  void found() {
+    misses = 0;
+  }
 
   /** Resumes the groups that are {@code available}, and returns the sequence to read after. */
   long begin(Predicate<String> available) {
@@ -31,9 +47,20 @@ final class ScanProgress {
   }
 
   /** Whether this read has to examine a message. {@code group} may be null. */
-  boolean needs(long sequence, String group) {
+  boolean examines(long sequence, String group) {
     Long own = group == null ? null : deferred.get(group);
+    misses = Math.min(NEAR, misses + 1);
     return own == null ? sequence > after : sequence > own && resumed.contains(group);
+  }
+
+  /** Makes the next read examine {@code sequence} again. */
+  void rewind(long sequence) {
+    after = Math.min(after, sequence - 1);
+    deferred.replaceAll((_, own) -> Math.min(own, sequence - 1));
+  }
+
+  boolean defers(String group) {
+    return deferred.containsKey(group);
   }
 
   /** Leaves a group's messages from {@code sequence} on to a later read. False if too many wait. */

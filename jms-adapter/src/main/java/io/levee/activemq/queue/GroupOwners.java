@@ -1,17 +1,14 @@
-package io.levee.activemq.lookahead;
+package io.levee.activemq.queue;
 
-import io.levee.activemq.host.CursorMembers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.Lock;
 import java.util.stream.Collectors;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.MessageReference;
-import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.group.CachedMessageGroupMapFactory;
 import org.apache.activemq.broker.region.group.MessageGroupMap;
 import org.apache.activemq.broker.region.group.MessageGroupMapFactory;
@@ -25,9 +22,9 @@ import org.apache.activemq.command.ConsumerInfo;
  * memory. ActiveMQ's cache also forgets a group with unacknowledged messages, and a second consumer
  * then gets the later ones at the same time.
  */
-public final class GroupOwners implements MessageGroupMap {
+final class GroupOwners implements MessageGroupMap {
 
-  private final Queue queue;
+  private final LeveeQueue queue;
   private final int recent;
 
   /** The least recently used comes first. */
@@ -35,7 +32,7 @@ public final class GroupOwners implements MessageGroupMap {
 
   private long pruneAbove;
 
-  private GroupOwners(Queue queue, int recent) {
+  private GroupOwners(LeveeQueue queue, int recent) {
     this.queue = queue;
     this.recent = recent;
     this.pruneAbove = recent;
@@ -45,7 +42,7 @@ public final class GroupOwners implements MessageGroupMap {
    * Returns {@code configured} unless it makes ActiveMQ's cache in at least its default size. A
    * smaller one is meant to move groups between consumers.
    */
-  public static MessageGroupMapFactory inPlaceOf(MessageGroupMapFactory configured, Queue queue) {
+  static MessageGroupMapFactory inPlaceOf(MessageGroupMapFactory configured, LeveeQueue queue) {
     return configured instanceof CachedMessageGroupMapFactory cache
             && cache.getClass() == CachedMessageGroupMapFactory.class
             && cache.getCacheSize() >= new CachedMessageGroupMapFactory().getCacheSize()
@@ -62,22 +59,12 @@ public final class GroupOwners implements MessageGroupMap {
         return;
       }
     }
-    List<ConsumerId> former = prune(pagedIn());
+    List<ConsumerId> former = prune(queue.pagedIn());
     Map<ConsumerId, ConsumerInfo> consumers = consumers();
     for (ConsumerId each : former) {
       if (consumers.containsKey(each)) { // the queue gives a new group to the owner of the fewest
         consumers.get(each).decrementAssignedGroupCount(queue.getActiveMQDestination());
       }
-    }
-  }
-
-  private List<MessageReference> pagedIn() {
-    Lock lock = CursorMembers.pagedInLock(queue);
-    lock.lock();
-    try {
-      return List.copyOf(CursorMembers.pagedIn(queue).values());
-    } finally {
-      lock.unlock();
     }
   }
 

@@ -1,4 +1,4 @@
-package io.levee.activemq.admin;
+package io.levee.activemq.queue;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +17,7 @@ import org.apache.activemq.command.MessageId;
  * off without telling the store where to continue, so that the cached messages would be paged in
  * again.
  */
-final class CursorScan {
+public final class CursorScan {
 
   private CursorScan() {}
 
@@ -25,7 +25,7 @@ final class CursorScan {
    * Removes up to {@code limit} matching messages, and pages none in. The caller holds the cursor's
    * lock, and owns one reference to each result.
    */
-  static Map<MessageId, MessageReference> take(
+  public static Map<MessageId, MessageReference> take(
       PendingMessageCursor cursor, Predicate<MessageReference> wanted, int limit) {
     Map<MessageId, MessageReference> taken = new HashMap<>();
     if (limit == 0 || wouldPageIn(cursor)) {
@@ -52,7 +52,8 @@ final class CursorScan {
    * Returns the first matches, as many as exceed {@code bytes}, and leaves them in the cursor. The
    * caller holds the cursor's lock.
    */
-  static List<Message> find(PendingMessageCursor cursor, Predicate<Message> wanted, long bytes) {
+  public static List<Message> find(
+      PendingMessageCursor cursor, Predicate<Message> wanted, long bytes) {
     List<Message> found = new ArrayList<>();
     if (wouldPageIn(cursor)) {
       return found;

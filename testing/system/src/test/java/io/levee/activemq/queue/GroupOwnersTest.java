@@ -1,4 +1,4 @@
-package io.levee.activemq.lookahead;
+package io.levee.activemq.queue;
 
 import static io.levee.Tasks.until;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.levee.activemq.lookahead;
+package io.levee.activemq.queue;
 
 import static io.levee.Tasks.inBackground;
 import static io.levee.Tasks.task;
@@ -23,8 +23,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.activemq.ActiveMQConnection;
-import org.apache.activemq.command.ActiveMQMessage;
-import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -198,8 +196,7 @@ final class ShortcutTest extends LookaheadCase {
 
   /** On a busy machine, a consumer needs several passes to reach the end. */
   private Message awaitShortcut(Message message) throws Exception {
-    Lookahead lookahead = FieldSupport.EXTRACTION.fieldValue("lookahead", Lookahead.class, queue());
-    until(() -> !queue().iterate() && lookahead.isWanted((ActiveMQMessage) message));
+    until(() -> !queue().iterate() && queue().getMessages().isCacheEnabled());
     return message;
   }
 }

@@ -1,0 +1,515 @@
+package io.levee.activemq.queue;
+
+import io.levee.activemq.access.DamagedMessageException;
+import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.access.ReadPause;
+import io.levee.activemq.destination.LaneScan;
+import io.levee.activemq.destination.QueueStoreAdapter;
+import io.levee.activemq.destination.UnreadMessages;
+import io.levee.activemq.destination.UnreadScan;
+import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.limit.MemoryBudget;
+import io.levee.activemq.limit.Pager;
+import io.levee.activemq.limit.Throttle;
+import io.levee.activemq.schema.PriorityBand;
+import io.levee.store.Position;
+import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.SuppressReplyException;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.cursors.AbstractPendingMessageCursor;
+import org.apache.activemq.broker.region.cursors.FilePendingMessageCursor;
+import org.apache.activemq.broker.region.cursors.OrderedPendingList;
+import org.apache.activemq.broker.region.cursors.PendingList;
+import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
+import org.apache.activemq.broker.region.cursors.PrioritizedPendingList;
+import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.store.MessageRecoveryListener;
+import org.apache.activemq.usage.MemoryUsage;
+import org.slf4j.Logger;
+
+/**
+ * The messages of a queue that are not paged in, in place of ActiveMQ's store cursor. A persistent
+ * one is either in the cache or one of the {@link UnreadMessages}. The cache has the oldest, or
+ * during a {@link Lookahead} the newest. Guarded by the queue's cursor lock.
+ */
+final class BacklogCursor extends AbstractPendingMessageCursor
+    implements MessageRecoveryListener, Pager {
+
+  private static final Logger LOG = PlainLogger.of(BacklogCursor.class);
+
+  final QueueStoreAdapter store;
+  final UnreadMessages unread;
+
+  private final Throttle retry = new Throttle(Duration.ofMillis(20), this::wake);
+
+  private final Queue queue;
+  private final MemoryBudget budget;
+  private final PendingList cache;
+  private final ReadPause pause = new ReadPause();
+
+  /** The redelivery counters of unread messages, where the stored ones are too low. */
+  private final Map<Position, Integer> redeliveries = new ConcurrentHashMap<>();
+
+  private PendingMessageCursor nonPersistent;
+  private Iterator<MessageReference> cached = Collections.emptyIterator();
+  private boolean servesNonPersistent;
+  private BooleanSupplier mayReadOn;
+  private int readingPriority;
+  private int lastReadBytes = Message.DEFAULT_MINIMUM_MESSAGE_SIZE;
+  private volatile boolean searching;
+  private volatile boolean searchIsAtEnd;
+
+  private BacklogCursor(Queue queue, QueueStoreAdapter store) {
+    super(queue.isPrioritizedMessages());
+    this.queue = queue;
+    this.store = store;
+    this.unread = store.unread();
+    this.budget = store.session().memory();
+    this.cache = prioritizedMessages ? new PrioritizedPendingList() : new OrderedPendingList();
+  }
+
+  /**
+   * Keeps a VM or file cursor, unless a message is damaged. Such a cursor is loaded only once, so
+   * new messages would overtake the rest.
+   */
+  static void install(Queue queue, QueueStoreAdapter store) {
+    if (queue.getMessages() instanceof StoreQueueCursor configured) {
+      BacklogCursor own = new BacklogCursor(queue, store);
+      own.nonPersistent = configured.getNonPersistent();
+      queue.setMessages(own);
+    } else if (queue.getMessages() != null
+        && queue.getMessages().isRecoveryRequired()
+        && hasDamage(store)) {
+      queue.setMessages(new BacklogCursor(queue, store));
+    }
+  }
+
+  private static boolean hasDamage(QueueStoreAdapter store) {
+    try {
+      for (PriorityBand band : PriorityBand.SERVED) {
+        LaneScan scan = new LaneScan(store::page, band.lane(), 0);
+        while (scan.advance(Integer.MAX_VALUE)) {
+          store.toJms(scan.current());
+        }
+      }
+      return false;
+    } catch (DamagedMessageException e) {
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public synchronized void start() throws Exception {
+    if (started) {
+      return;
+    }
+    super.start();
+    if (nonPersistent == null) {
+      Broker broker = queue.createConnectionContext().getBroker();
+      nonPersistent = new FilePendingMessageCursor(broker, queue.getName(), prioritizedMessages);
+      nonPersistent.setSystemUsage(systemUsage);
+    }
+    nonPersistent.start();
+    store.startWithBacklog();
+  }
+
+  @Override
+  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // the cursor's lock comes first
+  public void stop() throws Exception {
+    if (isStarted()) {
+      super.stop();
+      nonPersistent.destroy();
+      PagedMessages.under(
+          new PagedMessages(queue).cursorLock,
+          () -> {
+            cache.forEach(MessageReference::decrementReferenceCount);
+            cache.clear();
+          });
+    }
+  }
+
+  PendingMessageCursor nonPersistent() {
+    return nonPersistent;
+  }
+
+  // Adding messages.
+
+  /** Returns false for a message that was sent again after the original had been consumed. */
+  @Override
+  public boolean tryAddMessageLast(MessageReference node, long maxWait) throws Exception {
+    if (!node.isPersistent()) {
+      return !started || nonPersistent.tryAddMessageLast(node, maxWait);
+    }
+    Message message = node.getMessage();
+    boolean isNew = recordUniqueId(message.getMessageId());
+    if (isNew && mayCache() && (!isBudgeted() || budget.fits(message, usage()))) {
+      message.incrementReferenceCount();
+      cache.addMessageLast(message);
+      return true;
+    }
+    Optional<Position> at = store.locate(message.getMessageId()); // waits for a pending send
+    if (at.isPresent() && isNew) {
+      if (searching || prioritizedMessages) { // it may belong before some of them
+        giveBackCached(true);
+      }
+      giveBack(at.get(), message.getPriority(), message);
+    } else if (at.isPresent()) {
+      queue.duplicateFromStore(message, null);
+    }
+    return at.isPresent() && isNew;
+  }
+
+  /** Above the broker's mark, it caches only for a consumer that keeps up. */
+  private boolean mayCache() {
+    return (searching ? searchIsAtEnd : useCache && unread.isEmpty())
+        && hasSpace()
+        && (!budget.hasReached(MemoryBudget.MARK, usage(), memoryUsageHighWaterMark)
+            || (cache.size() < queue.getMaxPageSize() && hasWaitingConsumer()));
+  }
+
+  /** While this is true, the queue may dispatch a message before it is stored. */
+  @Override
+  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // it reads no state of the superclass
+  public boolean isCacheEnabled() {
+    return mayCache() && (nonPersistent == null || nonPersistent.isCacheEnabled());
+  }
+
+  /** Makes a message unread that has left the memory. */
+  void giveBack(Position at, int priority, MessageReference message) {
+    if (message.getRedeliveryCounter() > 0) {
+      redeliveries.put(at, message.getRedeliveryCounter());
+    }
+    unread.add(at, priority, message.getExpiration() > 0);
+  }
+
+  /** Empties the cache. Without {@code waits}, it stops at a message that is not stored yet. */
+  void giveBackCached(boolean waits) throws IOException {
+    for (Iterator<MessageReference> all = cache.iterator(); all.hasNext(); ) {
+      Message message = all.next().getMessage();
+      if (!waits && !(message.getMessageId().getEntryLocator() instanceof Position)) {
+        return;
+      }
+      Optional<Position> at = store.locate(message.getMessageId());
+      if (at.isPresent()) {
+        all.remove();
+        message.decrementReferenceCount();
+        giveBack(at.get(), message.getPriority(), message);
+      }
+    }
+  }
+
+  // Taking single messages. The caller gets one reference to each.
+
+  List<MessageReference> cached() {
+    return List.copyOf(cache.values());
+  }
+
+  Optional<Message> takeCached(MessageId id) {
+    MessageReference found = cache.get(id);
+    cache.remove(found);
+    return Optional.ofNullable(found).map(MessageReference::getMessage);
+  }
+
+  /**
+   * Returns empty if the message is no longer unread, or has to wait for memory and so still is.
+   *
+   * @param read the whole message, or null if the caller has not read it
+   */
+  Optional<Message> takeUnread(StoredMessage stored, Message read) throws IOException {
+    try (var memory = store.reservation(stored, this)) {
+      if (!unread.contains(stored.position()) || !memory.tryAcquire()) {
+        return Optional.empty();
+      }
+      Optional<Message> message = read == null ? store.toJms(stored) : Optional.of(read);
+      unread.remove(stored.position());
+      message.ifPresent(memory::usedBy);
+      message.ifPresent(this::count);
+      return message;
+    }
+  }
+
+  /** Takes some of the expired messages that come before the first {@code live} others. */
+  List<Message> takeExpired(int live) throws IOException {
+    List<Message> expired = new ArrayList<>();
+    int left = live;
+    for (Iterator<MessageReference> all = cache.iterator(); left > 0 && all.hasNext(); ) {
+      MessageReference each = all.next();
+      if (each.isExpired()) {
+        all.remove();
+        expired.add(each.getMessage());
+      } else {
+        left--;
+      }
+    }
+    long last = unread.mayExpire() && expired.isEmpty() ? store.beginScan() : 0;
+    long bytesLeft = budget.stepBytes(usage());
+    for (int priority = UnreadMessages.HIGHEST_PRIORITY; priority >= 0; priority--) {
+      UnreadScan scan = new UnreadScan(store, priority, false, 0, last);
+      try {
+        // All queues are scanned at once, and the broker does not count what they read.
+        while (left > 0 && bytesLeft > 0 && scan.advance(Math.min(left, 32))) {
+          long expiry = scan.current().expiresAtMillis();
+          if (expiry > 0 && expiry < System.currentTimeMillis()) {
+            takeUnread(scan.current(), null).ifPresent(expired::add);
+            bytesLeft -= scan.current().countedBytes();
+          } else {
+            left--;
+          }
+        }
+      } catch (DamagedMessageException e) {
+        LOG.debug("The expiry scan of {} ends at a damaged message", store, e);
+      }
+    }
+    return expired;
+  }
+
+  /** Returns whether {@code read} had been returned by a consumer. Needs no lock. */
+  boolean restoreCounter(Message read) {
+    Integer count =
+        read.isPersistent() && !redeliveries.isEmpty()
+            ? redeliveries.get(QueueClaims.position(read))
+            : null;
+    if (count != null) {
+      read.setRedeliveryCounter(count);
+    }
+    return count != null;
+  }
+
+  /** Forgets the counter of an unread message that was removed. */
+  void forget(Position at) {
+    redeliveries.remove(at);
+  }
+
+  // Reading in order.
+
+  /** Reads at least one message, and no more than may be on the way to one consumer. */
+  void readStep(int count) throws Exception {
+    long step = budget.stepBytes(usage());
+    read(Math.clamp(step / lastReadBytes, 1, count), () -> cache.messageSize() < step);
+  }
+
+  /** Reads up to {@code count} messages into an empty cache. Asks {@code readOn} after each. */
+  void read(int count, BooleanSupplier readOn) throws Exception {
+    if (!cache.isEmpty() || unread.isEmpty()) {
+      return;
+    }
+    mayReadOn = readOn;
+    try {
+      long last = store.beginScan();
+      if (last < unread.highest()) {
+        retry.request();
+      }
+      budget.ceiling().page(() -> store.readUnread(count, last, this::mayRead, this));
+    } catch (DamagedMessageException e) {
+      pause.begin(place(readingPriority), e, this::wake);
+    } catch (IOException | SuppressReplyException e) {
+      if (!store.gate().endsWithReopening(e)) {
+        throw e;
+      }
+      LOG.debug("Cannot page in {} until the store is reopened", store, e);
+    }
+  }
+
+  private boolean mayRead(int priority) {
+    readingPriority = priority;
+    return !pause.isActive() || !pause.isAt(place(priority));
+  }
+
+  private Object place(int priority) {
+    return List.of(priority, unread.next(priority, false, 0));
+  }
+
+  @Override
+  public boolean recoverMessage(Message message) {
+    count(message);
+    lastReadBytes = message.getSize();
+    cache.addMessageLast(message);
+    return true;
+  }
+
+  private void count(Message message) {
+    message.setRegionDestination(queue);
+    recordUniqueId(message.getMessageId()); // new to the audit if it is from before the start
+    if (restoreCounter(message)) {
+      forget(QueueClaims.position(message));
+    }
+    if (isBudgeted()) {
+      budget.admit(message, usage());
+    }
+    message.incrementReferenceCount();
+  }
+
+  @Override
+  public boolean canRecoveryNextMessage() {
+    return mayReadOn.getAsBoolean();
+  }
+
+  @Override
+  public boolean recoverMessageReference(MessageId id) {
+    throw new UnsupportedOperationException("The store passes whole messages");
+  }
+
+  // ActiveMQ's way through a cursor. Like its own, this stays with one part until that is empty.
+
+  @Override
+  public void reset() {
+    nonPersistent.reset();
+    // A LeveeQueue decides itself how much to read.
+    if (!(queue instanceof LeveeQueue) && (hasSpace() || holdsNothing())) {
+      try {
+        read(maxBatchSize, () -> !isTight());
+      } catch (Exception e) {
+        throw new IllegalStateException("Cannot page in " + queue.getActiveMQDestination(), e);
+      }
+      if (!cache.isEmpty() && !unread.isEmpty() && hasWaitingConsumer()) {
+        retry.request(); // the queue would wait for an acknowledgement
+      }
+    }
+    cached = searching ? Collections.emptyIterator() : cache.iterator();
+  }
+
+  @Override
+  public boolean hasNext() {
+    servesNonPersistent = (servesNonPersistent || !cached.hasNext()) && nonPersistent.hasNext();
+    return servesNonPersistent || cached.hasNext();
+  }
+
+  @Override
+  public MessageReference next() {
+    if (servesNonPersistent) {
+      return nonPersistent.next();
+    }
+    last = cached.next();
+    last.incrementReferenceCount();
+    return last;
+  }
+
+  @Override
+  public void remove() {
+    if (servesNonPersistent) {
+      nonPersistent.remove();
+    } else {
+      cached.remove();
+      last.decrementReferenceCount();
+    }
+  }
+
+  /** A cursor would keep its last message on the heap, where the broker no longer counts it. */
+  @Override
+  public void release() {
+    nonPersistent.release();
+    PrivateMembers.forgetLast(nonPersistent, _ -> true);
+    cached = Collections.emptyIterator();
+    last = null;
+  }
+
+  // State.
+
+  boolean isSearching() {
+    return searching;
+  }
+
+  /** During a search, new messages are cached only if a consumer is {@code atEnd}. */
+  void setSearching(boolean on, boolean atEnd) {
+    searching = on;
+    searchIsAtEnd = atEnd;
+  }
+
+  /** With a raised mark, an operator asks for ActiveMQ's use of memory. */
+  boolean isBudgeted() {
+    return memoryUsageHighWaterMark <= MemoryBudget.MARK;
+  }
+
+  boolean isTight() {
+    return budget.isTight(usage(), memoryUsageHighWaterMark);
+  }
+
+  boolean hasCached() {
+    return !cache.isEmpty();
+  }
+
+  boolean hasStored() {
+    return hasCached() || !unread.isEmpty();
+  }
+
+  /** ActiveMQ's own paging asks for no more than this, so it must not be 0 too early. */
+  @Override
+  public int size() {
+    int least = queue instanceof LeveeQueue || unread.isEmpty() ? 0 : 1;
+    long others = cache.size() + (started ? nonPersistent.size() : 0L);
+    return QueueStoreAdapter.asInt(others + Math.max(least, unread.size()));
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return !hasStored() && (!started || nonPersistent.isEmpty());
+  }
+
+  @Override
+  public long messageSize() {
+    try {
+      return store.getMessageSize() + (started ? nonPersistent.messageSize() : 0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public boolean isRecoveryRequired() {
+    return false;
+  }
+
+  @Override
+  public void setMemoryUsageHighWaterMark(int percent) {
+    super.setMemoryUsageHighWaterMark(percent);
+    if (nonPersistent != null) {
+      nonPersistent.setMemoryUsageHighWaterMark(percent);
+    }
+  }
+
+  @Override
+  public MemoryUsage usage() {
+    return queue.getMemoryUsage();
+  }
+
+  @Override
+  public boolean hasWaitingConsumer() {
+    return queue instanceof LeveeQueue own
+        ? own.hasWaitingConsumer()
+        : queue.getDestinationStatistics().getConsumers().getCount() > 0
+            || !queue.getDestinationStatistics().isEnabled();
+  }
+
+  @Override
+  public boolean holdsNothing() {
+    return queue instanceof LeveeQueue own ? own.hasIdleConsumer() : usage().getUsage() == 0;
+  }
+
+  @Override
+  public boolean isPurgedByCaller() {
+    return PagedMessages.isPurging(queue);
+  }
+
+  /** Unlike {@link Queue#wakeup}, this never dispatches on the calling thread. */
+  @Override
+  public void wake() {
+    queue.onUsageChanged(usage(), 100, 99);
+  }
+}
