@@ -327,7 +327,7 @@ final class LookaheadTest extends LookaheadCase {
             }));
     FunctionCallExpression.registerFunction(
         "LATER",
-        new Counter(later, _ -> overtaken.compareAndSet(false, !first.containsKey(stale))));
+        new Counter(later, _ -> overtaken.compareAndSet(false, !first.containsKey(stale - 1_000))));
     try {
       start(policy -> policy.setUseCache(false));
       send("other", 0, stale + 3);
