@@ -131,6 +131,9 @@
              or rollback all of them. It applies at every start, so set it back to keep after one. -->
         <!-- <property name="inDoubtAtStart" value="keep"/> -->
 
+        <!-- Dead-letter a message that has killed its consumer this often; -1 for never. -->
+        <!-- <property name="maxCrashes" value="7"/> -->
+
         <!-- Refuse a plain send that may have escaped from any slow XA branch of its connection. This also
              refuses some valid sends: see levee/docs/xa.md. -->
         <!-- <property name="strictXaSends" value="false"/> -->

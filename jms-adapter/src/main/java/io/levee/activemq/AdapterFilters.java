@@ -1,7 +1,6 @@
 package io.levee.activemq;
 
 import io.levee.activemq.admin.QueueFactory;
-import io.levee.activemq.destination.RedeliveryFilter;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.failover.Clients;
 import io.levee.activemq.lifecycle.LeaderFence;
@@ -41,7 +40,7 @@ final class AdapterFilters {
         (Own)
             next ->
                 new TransactionFilter(
-                    new RedeliveryFilter(new DeliveryFilter(next, handle)),
+                    new DeliveryFilter(next, handle, settings),
                     handle,
                     clients,
                     settings,

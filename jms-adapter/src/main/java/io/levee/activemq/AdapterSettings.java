@@ -47,6 +47,7 @@ abstract class AdapterSettings extends ArchiveSettings {
   private boolean storeAndDispatch = true;
   private boolean lookahead = true;
   private volatile boolean strictXaSends;
+  private volatile int maxCrashes = 7;
   private volatile boolean allowJmxAdmin;
   private Optional<MonitorAddress> monitorAddress = Optional.empty();
   private int monitorMaxDestinations = 500;
@@ -345,6 +346,22 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   final boolean hasStrictXaSends() {
     return strictXaSends;
+  }
+
+  /**
+   * How often a message may kill its consumer or its broker before it is dead-lettered, or -1 for
+   * no limit. The default of 7 matches the client's six redeliveries.
+   */
+  public void setMaxCrashes(int crashes) {
+    if (crashes != -1 && (crashes < 5 || crashes > 1_000)) { // the first four may hit others too
+      throw new IllegalArgumentException(
+          "maxCrashes must be from 5 to 1000, or -1 for no limit, but is " + crashes);
+    }
+    maxCrashes = crashes;
+  }
+
+  final int maxCrashes() {
+    return maxCrashes;
   }
 
   /**

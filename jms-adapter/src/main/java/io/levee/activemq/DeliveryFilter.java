@@ -7,12 +7,14 @@ import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.fanout.DestinationRemovals;
 import io.levee.activemq.fanout.FanOuts;
 import io.levee.activemq.limit.InternalSend;
+import io.levee.activemq.redelivery.Redeliveries;
 import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.transaction.ScheduledSends;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.MessageReference;
@@ -21,6 +23,8 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.DestinationInfo;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.command.ProducerInfo;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.usage.Usage;
@@ -36,9 +40,10 @@ final class DeliveryFilter extends BrokerFilter {
   private final RedeliveryJobs redeliveryJobs;
   private final DeadLetterAddresses letters;
   private final DestinationRemovals removals;
+  private final Redeliveries redeliveries;
   private final boolean hasScheduler;
 
-  DeliveryFilter(Broker next, StoreHandle handle) {
+  DeliveryFilter(Broker next, StoreHandle handle, AdapterSettings settings) {
     super(next);
     // The broker has just added its scheduler to the chain by the same setting.
     hasScheduler = getBrokerService().isSchedulerSupport();
@@ -46,6 +51,7 @@ final class DeliveryFilter extends BrokerFilter {
     letters = new DeadLetterAddresses(next, handle);
     scheduled = new ScheduledSends(next, handle, this::route);
     redeliveryJobs = new RedeliveryJobs(scheduled, letters, next.getBrokerService(), handle);
+    redeliveries = new Redeliveries(next, settings::maxCrashes);
     removals = new DestinationRemovals(next, handle);
   }
 
@@ -100,9 +106,27 @@ final class DeliveryFilter extends BrokerFilter {
 
   @Override
   public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    Subscription added = next.addConsumer(context, info);
+    Subscription added = redeliveries.addConsumer(context, info);
     DurableAuditSize.enlarge(getBrokerService(), added);
     return added;
+  }
+
+  @Override
+  public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    redeliveries.removingConsumer(context, info);
+    next.removeConsumer(context, info);
+  }
+
+  @Override
+  public void preProcessDispatch(MessageDispatch dispatch) {
+    next.preProcessDispatch(dispatch);
+    redeliveries.dispatching(dispatch);
+  }
+
+  @Override
+  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    next.acknowledge(consumer, ack);
+    redeliveries.acknowledged(ack);
   }
 
   @Override

@@ -76,6 +76,7 @@ final class PackageDependencyTest {
             "transaction",
             "destination",
             "queue",
+            "redelivery",
             "deadletter",
             "failover",
             "fanout",

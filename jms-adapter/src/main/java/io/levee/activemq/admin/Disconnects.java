@@ -1,10 +1,10 @@
 package io.levee.activemq.admin;
 
-import io.levee.activemq.destination.RedeliveryFilter;
 import io.levee.activemq.failover.DeliveryAlias;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.logtopic.WeakIdentitySet;
+import io.levee.activemq.redelivery.Redeliveries;
 import io.levee.leveldb.edit.Edit;
 import io.levee.store.Position;
 import jakarta.jms.JMSException;
@@ -296,7 +296,7 @@ public final class Disconnects {
 
   /** Shows such a message as a redelivery. */
   public void mark(MessageDispatch dispatch) {
-    RedeliveryFilter.markRedelivered(dispatch);
+    Redeliveries.markRedelivered(dispatch);
     DeliveryAlias alias = alias(dispatch.getConsumerId());
     if (alias != null) {
       dispatch.setMessage(alias.apply(dispatch.getMessage()));

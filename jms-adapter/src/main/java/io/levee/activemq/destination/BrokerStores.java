@@ -50,8 +50,12 @@ public final class BrokerStores implements AutoCloseable {
   private final Set<Destination> foreign = new HashSet<>();
 
   public BrokerStores(
-      StoreGate gate, InDoubt inDoubt, TransactionLimits limits, long earlyBodyBytes) {
-    this(StoreSession.over(gate, inDoubt, limits, earlyBodyBytes, false));
+      StoreGate gate,
+      DeliveryRecords deliveries,
+      InDoubt inDoubt,
+      TransactionLimits limits,
+      long earlyBodyBytes) {
+    this(StoreSession.over(gate, deliveries, inDoubt, limits, earlyBodyBytes, false));
   }
 
   private BrokerStores(StoreSession session) {
@@ -59,8 +63,9 @@ public final class BrokerStores implements AutoCloseable {
   }
 
   /** The stores of a cluster's leader, which dispatch a message only once it is stored. */
-  public static BrokerStores replicated(StoreGate gate, TransactionLimits limits) {
-    return new BrokerStores(StoreSession.over(gate, InDoubt.KEEP, limits, -1, true));
+  public static BrokerStores replicated(
+      StoreGate gate, DeliveryRecords deliveries, TransactionLimits limits) {
+    return new BrokerStores(StoreSession.over(gate, deliveries, InDoubt.KEEP, limits, -1, true));
   }
 
   public synchronized QueueStoreAdapter queue(ActiveMQQueue queue) throws IOException {
@@ -137,7 +142,7 @@ public final class BrokerStores implements AutoCloseable {
       known.remove();
       stores.remove(storeDestination);
       session.unread().remove(known.id());
-      session.marks().remove(known.id());
+      session.deliveries().remove(known.id());
     }
   }
 
@@ -265,7 +270,7 @@ public final class BrokerStores implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("Closing the store with writes still pending", e);
     }
-    session.marks().close();
+    session.deliveries().close();
     session.memory().close();
     session.gate().close();
   }

@@ -296,7 +296,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
    * Returns the pending send of a message that was dispatched before it got a position in this
    * destination.
    */
-  final Optional<PendingSend> pendingSend(MessageId id) {
+  public final Optional<PendingSend> pendingSend(MessageId id) {
     return id.getEntryLocator() instanceof PendingSend send && send.isFor(storeDestination())
         ? Optional.of(send)
         : Optional.empty();

@@ -93,7 +93,7 @@ public final class PendingSend implements ListenableFuture<Object> {
   }
 
   /** The position of a message that was dispatched first; cancelled if it never gets one. */
-  CompletableFuture<Position> position() {
+  public CompletableFuture<Position> position() {
     return position;
   }
 

@@ -19,7 +19,7 @@ import io.levee.activemq.transaction.TransactionStoreAdapter;
  * @param memory the broker's memory for copies of stored messages
  * @param sends the queues' pending sends
  * @param sequence the broker's sequence numbers
- * @param marks the messages that may have been delivered
+ * @param deliveries the delivery counts
  * @param room whether the disk has space for new messages
  * @param limits the size limits of messages and transactions
  * @param earlyBodyBytes the largest body that qualifies for concurrent store and dispatch; negative
@@ -35,7 +35,7 @@ public record StoreSession(
     MemoryBudget memory,
     SendsInFlight sends,
     BrokerSequence sequence,
-    DeliveryMarks marks,
+    DeliveryRecords deliveries,
     DiskSpaceCheck room,
     TransactionLimits limits,
     long earlyBodyBytes,
@@ -44,6 +44,7 @@ public record StoreSession(
 
   static StoreSession over(
       StoreGate gate,
+      DeliveryRecords deliveries,
       InDoubt inDoubt,
       TransactionLimits limits,
       long earlyBodyBytes,
@@ -60,7 +61,7 @@ public record StoreSession(
         new MemoryBudget(),
         new SendsInFlight(),
         new BrokerSequence(gate),
-        DeliveryMarks.load(gate),
+        deliveries,
         new DiskSpaceCheck(gate),
         limits,
         earlyBodyBytes,

@@ -238,7 +238,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
                 store -> store.subscriptions().resubscribe(storeDestination(), name, data, start)));
     subscribed = Optional.of(true);
     cursors.remove(name);
-    session().marks().remove(id(), name);
+    session().deliveries().remove(id(), name);
   }
 
   @Override
@@ -250,7 +250,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     subscribed = Optional.empty();
     memory.unregister(new SubscriptionKey(clientId, subscriptionName));
     cursors.remove(name);
-    session().marks().remove(id(), name);
+    session().deliveries().remove(id(), name);
     // The broker deletes a subscription from all of its topics, or from none.
     gate().run(store -> NoLocalNote.delete(store, name));
   }

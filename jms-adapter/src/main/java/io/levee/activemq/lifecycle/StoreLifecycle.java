@@ -9,6 +9,7 @@ import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.migration.FirstCommit;
 import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.redelivery.DeliveryLedgers;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.transaction.PreparedBranches;
@@ -131,7 +132,7 @@ public final class StoreLifecycle {
       StartSettings settings, MessageStore store, Consumer<IOException> failures) {
     reportedSize = new ReportedSize(settings.storeDirectory(), settings.usage());
     StoreGate gate = gate(store, failures, settings);
-    handle.attach(BrokerStores.replicated(gate, settings.limits()));
+    handle.attach(BrokerStores.replicated(gate, DeliveryLedgers.load(gate), settings.limits()));
   }
 
   private static StoreGate gate(
@@ -148,8 +149,10 @@ public final class StoreLifecycle {
     MessageStore store =
         StoreCopy.openWhole(
             settings.storeDirectory(), () -> openStore(settings), settings.copyFrom().isPresent());
+    StoreGate gate = gate(store, failures::report, settings);
     return new BrokerStores(
-        gate(store, failures::report, settings),
+        gate,
+        DeliveryLedgers.load(gate),
         settings.inDoubt(),
         settings.limits(),
         settings.earlyBodyBytes());

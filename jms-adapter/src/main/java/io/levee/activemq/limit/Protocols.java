@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import java.net.Socket;
 import java.util.Optional;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.TransportConnection;
@@ -7,9 +8,13 @@ import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.transport.Transport;
 import org.apache.activemq.transport.TransportFilter;
 import org.apache.activemq.transport.vm.VMTransport;
+import org.apache.activemq.util.IdGenerator;
 
 /** Identifies a client's protocol by class name, because the protocol modules are optional. */
 public final class Protocols {
+
+  /** The part that all ids of this JVM have in common. */
+  private static final String JVM_ID = new IdGenerator("").generateId().replaceFirst("[^-]*$", "");
 
   private Protocols() {}
 
@@ -58,6 +63,18 @@ public final class Protocols {
   public static boolean isRemote(ConnectionContext context) {
     return context.getConnection() instanceof TransportConnection client
         && client.getTransport().narrow(VMTransport.class) == null;
+  }
+
+  /** Whether the client may run in the broker's JVM. Only an OpenWire client makes its own id. */
+  public static boolean mayShareProcess(ConnectionContext context) {
+    if (!isRemote(context)) {
+      return true;
+    }
+    Socket socket =
+        ((TransportConnection) context.getConnection()).getTransport().narrow(Socket.class);
+    return socket != null
+        && socket.getLocalAddress().equals(socket.getInetAddress())
+        && String.valueOf(context.getConnectionId()).contains(JVM_ID);
   }
 
   private static boolean hasFormat(ConnectionContext context, String name) {

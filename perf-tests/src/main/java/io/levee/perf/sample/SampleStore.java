@@ -5,6 +5,7 @@ import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.redelivery.DeliveryLedgers;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.ScheduledPayload;
@@ -92,7 +93,8 @@ public final class SampleStore {
             options.maxBodyBytes(), options.maxTransactionBytes(), false, () -> 0);
     // A failure also reaches the caller as an exception, so the gate has no listener to tell.
     StoreGate gate = new StoreGate(store, failure -> {});
-    try (BrokerStores stores = new BrokerStores(gate, InDoubt.KEEP, limits, -1)) {
+    try (BrokerStores stores =
+        new BrokerStores(gate, DeliveryLedgers.load(gate), InDoubt.KEEP, limits, -1)) {
       SampleStore sample = new SampleStore(shape, store, stores);
       sample.writeMessages(written);
       sample.writeJobs(directory);

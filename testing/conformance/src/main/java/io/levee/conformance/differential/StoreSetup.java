@@ -50,6 +50,7 @@ interface StoreSetup {
     store.setDirectory(new File(broker.getDataDirectoryFile(), "levee"));
     store.setWriteBufferSize("1mb");
     store.setDiskReserve("16mb");
+    store.setMaxCrashes(-1); // the search for a killer message dispatches by the clock
     // With these, a selector or group would get messages that KahaDB leaves after its page.
     store.setQueueLookahead(
         !settings.contains(Setting.SMALL_PAGES) && !settings.contains(Setting.LOW_MEMORY));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.PowerCutCase;
+import io.levee.activemq.redelivery.DeliveryLedgers;
 import jakarta.jms.JMSException;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
@@ -21,7 +22,9 @@ final class PipelinedSendsTest extends PowerCutCase {
   void aRefusalReachesTheProducerAndLeavesNoPendingSend() throws Exception {
     startOnSimulatedDisk();
     StoreHandle handle = AdapterInternals.handle(adapter);
-    handle.attach(BrokerStores.replicated(handle.gate(), handle.limits()));
+    handle.attach(
+        BrokerStores.replicated(
+            handle.gate(), DeliveryLedgers.load(handle.gate()), handle.limits()));
     send("first");
 
     setDiskFull(true);

@@ -49,8 +49,8 @@ final class ShortcutTest extends LookaheadCase {
       CompletableFuture<Void> writer = stopWriter();
       try {
         new Thread(send).start();
-        if (number == 1000) { // the first dispatch of an unstored message needs a delivery mark
-          until(() -> allStacks().contains("DeliveryMark.cover"));
+        if (number == 1000) { // the first dispatch of an unstored message needs a delivery record
+          until(() -> allStacks().contains("Receiver.dispatching"));
           writer.complete(null);
         }
         expect(consumer, number, number + 1);

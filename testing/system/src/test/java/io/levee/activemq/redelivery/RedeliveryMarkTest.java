@@ -1,4 +1,4 @@
-package io.levee.activemq.destination;
+package io.levee.activemq.redelivery;
 
 import static io.levee.Branches.prepareBranch;
 import static io.levee.Branches.xid;
@@ -11,9 +11,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
+import io.levee.Jms;
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.store.CollectionInfo;
+import io.levee.store.ItemRequest;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
@@ -158,12 +160,18 @@ final class RedeliveryMarkTest {
    */
   private List<Integer> drainMarked(String id, ActiveMQDestination from, int count)
       throws JMSException {
+    return drainMarked(id, from, count, 2);
+  }
+
+  private List<Integer> drainMarked(
+      String id, ActiveMQDestination from, int count, int countOfFirst) throws JMSException {
     List<Integer> marked = new ArrayList<>();
     try (Connection client = connect(id, 1_000)) {
       Session session = client.createSession(Session.SESSION_TRANSACTED);
       for (Message message : receiveMessages(consumer(session, from), count)) {
         if (message.getJMSRedelivered()) {
-          assertThat(message.getIntProperty("JMSXDeliveryCount")).isEqualTo(2);
+          assertThat(message.getIntProperty("JMSXDeliveryCount"))
+              .isEqualTo(marked.isEmpty() ? countOfFirst : 2);
           marked.add(message.getIntProperty("n"));
         }
       }
@@ -239,7 +247,7 @@ final class RedeliveryMarkTest {
   }
 
   @Test
-  void restartsDoNotAddUpAndAMoveResetsTheMark() throws Exception {
+  void restartsAddUpOnlyForTheOldestAndAMoveResetsTheMark() throws Exception {
     broker.start();
     send(QUEUE, 0, 10);
     for (int run = 0; run < 3; run++) {
@@ -249,8 +257,61 @@ final class RedeliveryMarkTest {
     Queue queue = (Queue) broker.service().getDestination(QUEUE);
     queue.moveMatchingMessagesTo(broker.service().getAdminConnectionContext(), "n = 1", OTHER);
 
-    assertThat(drainMarked(null, QUEUE, 9)).containsExactly(0, 2, 3);
+    assertThat(drainMarked(null, QUEUE, 9, 4)).containsExactly(0, 2, 3);
     assertThat(drainMarked(null, OTHER, 1)).isEmpty();
+  }
+
+  @Test
+  void closesAndRollbacksAreCountedAcrossRestarts() throws Exception {
+    broker.start();
+    subscribe("reader");
+    for (ActiveMQDestination destination : List.of(QUEUE, TOPIC)) {
+      send(destination, 0, 3);
+      for (int delivery = 1; delivery <= 3; delivery++) {
+        try (Connection client = connect("reader", 10)) {
+          Session session = client.createSession(Session.CLIENT_ACKNOWLEDGE);
+          assertThat(counts(consumer(session, destination), 2)).containsOnly(delivery);
+        }
+      }
+      restart();
+      try (ActiveMQConnection client = (ActiveMQConnection) connect("reader", 10)) {
+        client.getRedeliveryPolicy().setMaximumRedeliveries(9);
+        client.getRedeliveryPolicy().setInitialRedeliveryDelay(0);
+        client.getRedeliveryPolicy().setRedeliveryDelay(0);
+        Session session = client.createSession(Session.SESSION_TRANSACTED);
+        MessageConsumer consumer = consumer(session, destination);
+        for (int delivery = 4; delivery <= 6; delivery++) {
+          assertThat(counts(consumer, 1)).containsExactly(delivery);
+          session.rollback();
+        }
+      }
+      restart();
+      assertThat(counts(open("reader", destination, 10), 3)).containsExactly(7, 4, 1);
+      restart();
+    }
+  }
+
+  private static List<Integer> counts(MessageConsumer consumer, int count) throws JMSException {
+    return Jms.intsOf("JMSXDeliveryCount", receiveMessages(consumer, count));
+  }
+
+  @Test
+  void aStalledConsumerKeepsTheRecordSmallAndItsBacklogUnmarked() throws Exception {
+    broker.start();
+    send(QUEUE, 0, 1_600);
+    Session stalled = connect(null, 1).createSession(Session.AUTO_ACKNOWLEDGE);
+    FailoverCase.awaitPrefetched(stalled.createConsumer(QUEUE, "n % 2 = 0"), 1);
+    Session working = connect(null, 10).createSession(Session.AUTO_ACKNOWLEDGE);
+    receiveMessages(working.createConsumer(QUEUE, "n % 2 = 1"), 800);
+
+    var records =
+        handle(broker.adapter())
+            .call(store ->
+                store.collections().browse(BrokerCollections.DELIVERED, ItemRequest.first(1)));
+    assertThat(records.items().getFirst().value().toArray().length).isLessThan(3_000);
+    FailoverCase.roundTrip(clients.getLast());
+    restart();
+    assertThat(drainMarked(null, QUEUE, 800)).containsExactly(0);
   }
 
   @Test
@@ -307,11 +368,18 @@ final class RedeliveryMarkTest {
     try (TestCluster cluster = new TestCluster(directory, "a", "b", "c").each(TestBroker::forked)) {
       broker = cluster.start().awaitLeader();
       send(QUEUE, 0, 200);
+      for (int delivery = 1; delivery <= 2; delivery++) {
+        try (MessageConsumer leaving = open(null, QUEUE, 0)) {
+          nextMessage(leaving);
+        }
+      }
       receiveMessages(open(null, QUEUE, 0), 50);
       broker.close();
       broker = cluster.awaitLeader();
 
-      assertThat(drainMarked(null, QUEUE, 200)).containsAll(numbers(0, 50)).allMatch(n -> n < 82);
+      assertThat(drainMarked(null, QUEUE, 200, 4))
+          .containsAll(numbers(0, 50))
+          .allMatch(n -> n < 82);
     }
   }
 

@@ -1,10 +1,12 @@
-package io.levee.activemq.destination;
+package io.levee.activemq.redelivery;
 
 import static io.levee.activemq.schema.BrokerCollections.DELIVERED;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.destination.DeliveryRecords;
+import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
@@ -15,6 +17,7 @@ import io.levee.store.ItemRequest;
 import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
+import io.levee.store.Position;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreTransaction;
@@ -31,13 +34,15 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 
-/** Reads and writes the {@link DeliveryMark} of each queue and durable subscription. */
-public final class DeliveryMarks {
+/** Reads and writes the {@link DeliveryLedger} of each queue and durable subscription. */
+public final class DeliveryLedgers implements DeliveryRecords {
 
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
   private static final int PAGE = 1_000;
+  private static final int LOOKUPS = 32;
 
   /** A queue, or a topic with the name of a subscription. */
   record Owner(Destination destination, int id, int lanes, Optional<Bytes> subscription) {
@@ -47,17 +52,23 @@ public final class DeliveryMarks {
     }
 
     Bytes key() {
-      return DeliveryMarks.key(id, subscription);
+      return DeliveryLedgers.key(id, subscription);
     }
 
     /**
      * No pending message of the lane has a sequence from {@code from} up to the returned one. A
-     * page skips the messages of prepared branches, so with any of those this returns 0.
+     * page skips the messages of prepared branches, so with any of those a few are looked up.
      */
     long firstPending(MessageStore store, int lane, long from) {
       Optional<DestinationInfo> before = store.find(destination);
-      if (before.isEmpty() || hasHeld(store)) {
-        return 0;
+      if (before.isEmpty() || from < 1 || from > before.get().lastSequence()) {
+        return from;
+      } else if (hasHeld(store)) {
+        long limit = Math.min(from + LOOKUPS, before.get().lastSequence() + 1);
+        return LongStream.range(from, limit)
+            .filter(sequence -> store.read(new Position(id, lane, sequence)).isPresent())
+            .findFirst()
+            .orElse(limit);
       }
       PageRequest one = PageRequest.after(from - 1, 1).inLane(lane);
       Page<StoredMessage> page =
@@ -66,7 +77,7 @@ public final class DeliveryMarks {
               : store.browse(destination, one);
       long end = before.get().lastSequence() + 1;
       long first = page.items().isEmpty() ? end : page.items().get(0).position().sequence();
-      return hasHeld(store) ? 0 : Math.min(first, end);
+      return hasHeld(store) ? from : Math.min(first, end);
     }
 
     private boolean hasHeld(MessageStore store) {
@@ -82,16 +93,16 @@ public final class DeliveryMarks {
   }
 
   private final StoreGate gate;
-  private final Map<Bytes, DeliveryMark> marks = new ConcurrentHashMap<>();
+  private final Map<Bytes, DeliveryLedger> ledgers = new ConcurrentHashMap<>();
   private final AtomicBoolean warned = new AtomicBoolean();
 
-  private DeliveryMarks(StoreGate gate) {
+  private DeliveryLedgers(StoreGate gate) {
     this.gate = gate;
   }
 
   /** Call before any message is stored, because a crash has left blocks that would cover it. */
-  static DeliveryMarks load(StoreGate gate) {
-    DeliveryMarks loaded = new DeliveryMarks(gate);
+  public static DeliveryLedgers load(StoreGate gate) {
+    DeliveryLedgers loaded = new DeliveryLedgers(gate);
     try {
       loaded.load(loaded.store());
     } catch (StoreException e) {
@@ -122,7 +133,7 @@ public final class DeliveryMarks {
         }
       }
     }
-    // Their owners were removed by a tool, or by a release that has no marks.
+    // Their owners were removed by a tool, or by a release without these records.
     for (Bytes key : records.keySet()) {
       var _ = submit(store, key, Bytes.EMPTY); // or else at the next start
     }
@@ -132,9 +143,9 @@ public final class DeliveryMarks {
     Owner owner = Owner.of(info, subscription);
     Bytes stored = records.remove(owner.key());
     if (stored != null) {
-      DeliveryMark mark = new DeliveryMark(this, owner, stored, info);
-      marks.put(owner.key(), mark);
-      mark.writeExact();
+      DeliveryLedger ledger = new DeliveryLedger(this, owner, stored, info.lastSequence());
+      ledgers.put(owner.key(), ledger);
+      ledger.close(); // drops what was only reserved
     }
   }
 
@@ -148,38 +159,43 @@ public final class DeliveryMarks {
     return Bytes.wrap(key.array());
   }
 
-  /** The mark of a queue, or of a topic's subscription. */
-  DeliveryMark of(DestinationStore store, Optional<Bytes> subscription) {
+  static DeliveryLedgers of(DestinationStore store) {
+    return (DeliveryLedgers) store.session().deliveries();
+  }
+
+  /** The ledger of a queue, or of a topic's subscription. */
+  DeliveryLedger of(DestinationStore store, Optional<Bytes> subscription) {
     int lanes =
         subscription.isPresent()
             ? BrokerDestinations.TOPIC_OPTIONS.lanes()
             : BrokerDestinations.QUEUE_OPTIONS.lanes();
     Owner owner = new Owner(store.storeDestination(), store.id(), lanes, subscription);
-    return marks.computeIfAbsent(owner.key(), key -> new DeliveryMark(this, owner));
+    return ledgers.computeIfAbsent(
+        owner.key(), _ -> new DeliveryLedger(this, owner, Bytes.EMPTY, 0));
   }
 
-  /** Deletes the marks of a removed destination. */
+  @Override
   public void remove(int destinationId) {
-    marks.keySet().stream()
+    ledgers.keySet().stream()
         .filter(key -> key.asBuffer().getInt() == destinationId)
         .forEach(this::remove);
   }
 
-  /** Deletes the mark of a removed subscription. */
+  @Override
   public void remove(int topicId, Bytes subscription) {
     remove(key(topicId, Optional.of(subscription)));
   }
 
   private void remove(Bytes key) {
-    DeliveryMark mark = marks.remove(key);
-    if (mark != null) {
-      mark.drop();
+    DeliveryLedger ledger = ledgers.remove(key);
+    if (ledger != null) {
+      ledger.drop();
     }
   }
 
-  /** Submits the exact records. Call after the last acknowledgement is written. */
+  @Override
   public void close() {
-    marks.values().forEach(DeliveryMark::writeExact);
+    ledgers.values().forEach(DeliveryLedger::close);
   }
 
   MessageStore store() {
