@@ -8,6 +8,7 @@ import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.store.MessageRecoveryListener;
@@ -42,7 +43,12 @@ final class SubscriptionCursor {
   }
 
   /** Delivers messages until the listener has accepted {@code wanted} or has no space. */
-  void pageIn(Pending pending, int wanted, MessageRecoveryListener listener, Delivery delivery)
+  void pageIn(
+      Pending pending,
+      int wanted,
+      MessageRecoveryListener listener,
+      BooleanSupplier hasSpace,
+      Delivery delivery)
       throws Exception {
     synchronized (pagedIn) {
       int left = wanted;
@@ -55,7 +61,9 @@ final class SubscriptionCursor {
         LaneScan scan = pending.after(pagedIn.after(band.lane()));
         try {
           // Without space a page ends at its first message, so read only as far as that may be.
-          for (int read = 1; left > 0 && scan.advance(listener.hasSpace() ? left : read); read++) {
+          for (int read = 1;
+              left > 0 && scan.advance(hasSpace.getAsBoolean() ? left : read);
+              read++) {
             StoredMessage stored = scan.current();
             if (stored.position().sequence() >= end) {
               break;
@@ -64,7 +72,7 @@ final class SubscriptionCursor {
             left = taken ? left - 1 : left;
             pagedIn.advance(band.lane(), stored.position().sequence());
             // Checked after the delivery: the broker might not ask again after an empty page.
-            if (taken && !listener.hasSpace()) {
+            if (taken && !hasSpace.getAsBoolean()) {
               return;
             }
           }

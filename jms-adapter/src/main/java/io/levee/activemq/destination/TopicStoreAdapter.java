@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.activemq.broker.ConnectionContext;
@@ -160,6 +161,9 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
 
   @Override
   protected Message share(Message read, MessageRecoveryListener listener) {
+    if (memory.isAtMark(listener, memoryUsage())) {
+      session().memory().admit(read, memoryUsage()); // before another thread can count it
+    }
     return listener instanceof AbstractStoreCursor ? shared.share(read) : read;
   }
 
@@ -356,6 +360,9 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
         && broker.getSubscription() instanceof DurableTopicSubscription subscription) {
       SelectorGuard.install(subscription);
       memory.register(subscription.getSubscriptionKey(), broker);
+      if (memory.isAtMark(broker, memoryUsage()) && !memory.hasRoom(subscription, memoryUsage())) {
+        return;
+      }
       // Pages start at the first unacknowledged message, also after the cache has delivered it. The
       // cursor's audit remembers only a few producers. What leaves this list is acknowledged.
       PrivateMembers.dispatched(subscription).stream()
@@ -369,7 +376,10 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     SubscriptionCursor.Delivery delivery =
         (stored, to) -> handOut(stored, to, each -> !dispatched.contains(each.getMessageId()));
     MemoryCeiling ceiling = session().memory().ceiling();
-    ceiling.page(() -> cursor.pageIn(after -> pending(name, after), wanted, listener, delivery));
+    BooleanSupplier hasSpace =
+        () -> listener.hasSpace() && !memory.isAtMark(listener, memoryUsage());
+    ceiling.page(
+        () -> cursor.pageIn(after -> pending(name, after), wanted, listener, hasSpace, delivery));
   }
 
   /** The stored messages that the topic has yet to give to its subscriptions. */

@@ -1,5 +1,7 @@
 package io.levee.activemq.destination;
 
+import io.levee.activemq.host.CursorMembers;
+import io.levee.activemq.host.PrivateMembers;
 import io.levee.store.Position;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,6 +83,11 @@ final class UndispatchedMessages {
   synchronized void pagedIn(MessageId id, MessageRecoveryListener listener) {
     List<Runnable> resumptions = pagedInBy.get(id);
     if (resumptions != null && listener instanceof AbstractStoreCursor cursor) {
+      // Below zero it would count the store again, with the messages that it has dispatched.
+      if (cursor.size() < PrivateMembers.buffered(cursor).size()) {
+        CursorMembers.shrink(cursor, -1);
+        resumptions.add(() -> CursorMembers.shrink(cursor, 1));
+      }
       if (CACHE.suspend(cursor)) {
         cursor.setCacheEnabled(false); // a cursor whose count is too high pages with its cache on
         resumptions.add(() -> CACHE.resume(cursor));

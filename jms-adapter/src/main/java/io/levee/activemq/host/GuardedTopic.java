@@ -1,12 +1,16 @@
 package io.levee.activemq.host;
 
+import java.io.IOException;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.DestinationStatistics;
+import org.apache.activemq.broker.region.IndirectMessageReference;
+import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.store.TopicMessageStore;
 
 /** A topic whose subscriptions meet a message only with a {@link SelectorGuard}. */
@@ -32,6 +36,17 @@ public class GuardedTopic extends Topic {
       throws Exception {
     SelectorGuard.install(consumer);
     super.recoverRetroactiveMessages(context, consumer);
+  }
+
+  /** Marks the reference, as a queue does, because it stays dispatched until the commit. */
+  @Override
+  public void acknowledge(
+      ConnectionContext context, Subscription consumer, MessageAck ack, MessageReference message)
+      throws IOException {
+    if (message instanceof IndirectMessageReference own && context.isInTransaction()) {
+      own.setAcked(true);
+    }
+    super.acknowledge(context, consumer, ack, message);
   }
 
   @Override

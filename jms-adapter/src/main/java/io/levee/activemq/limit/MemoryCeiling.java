@@ -192,7 +192,7 @@ public final class MemoryCeiling {
   }
 
   /** A subscription dispatches on the calling thread, and its client may not be reading. */
-  private static void wake(Pager pager) {
+  static void wake(Pager pager) {
     Thread.startVirtualThread(() -> {
       try {
         pager.wake();

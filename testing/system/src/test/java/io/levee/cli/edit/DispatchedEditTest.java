@@ -44,6 +44,7 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.store.TopicMessageStore;
+import org.apache.activemq.usage.MemoryUsage;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -199,8 +200,11 @@ final class DispatchedEditTest {
         .containsExactly(0L, 1L, 0L);
   }
 
-  @Test
-  void aDurableSubscriberThatReconnectsGoesOnAlone() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 75}) // above the mark, its messages come back from the store
+  void aDurableSubscriberThatReconnectsGoesOnAlone(int memoryPercent) throws Exception {
+    MemoryUsage memory = broker.service().getSystemUsage().getMemoryUsage();
+    memory.increaseUsage(memory.getLimit() / 100 * memoryPercent);
     Session work = connect(failover(), "worker").createSession(Session.SESSION_TRANSACTED);
     rollBackTheFirst(work, work.createDurableSubscriber(EVENTS, "audit"));
     Session healthy = connect(failover(), "other").createSession();
