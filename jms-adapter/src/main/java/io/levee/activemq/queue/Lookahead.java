@@ -125,7 +125,7 @@ final class Lookahead {
     queue.paged.locked(() -> {
       if (backlog.unread.isEmpty()
           ? pass.leftNothing()
-          : !demands.isEmpty() && takeAnything(consumers)) {
+          : pass.hasDispatched() && takeAnything(consumers)) {
         end();
         selections.clear();
         queue.wake.run();

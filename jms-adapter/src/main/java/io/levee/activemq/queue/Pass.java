@@ -52,6 +52,7 @@ final class Pass {
   private boolean locked;
   private boolean unfinished;
   private boolean leftCached;
+  private boolean dispatchedAny;
 
   /**
    * @param sweeps the position of each priority's sweep, which this moves
@@ -99,6 +100,10 @@ final class Pass {
       queue.retry.request();
     }
     return !open.isEmpty();
+  }
+
+  boolean hasDispatched() {
+    return dispatchedAny;
   }
 
   /** Whether no message of the cache was left there. */
@@ -286,6 +291,7 @@ final class Pass {
   private void dispatch(Message message, Subscription consumer, Demand demand) throws Exception {
     queue.dispatch(message, consumer);
     dispatches++;
+    dispatchedAny = true;
     demand.consumers.removeIf(each -> !queue.hasRoom(each));
   }
 

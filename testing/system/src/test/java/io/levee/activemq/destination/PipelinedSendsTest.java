@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class PipelinedSendsTest extends PowerCutCase {
 
   @Test
-  void aRefusalReachesTheProducerAndLeavesNoPendingSend() throws Exception {
+  void aRefusalReachesTheProducerAndLeavesTheCacheOn() throws Exception {
     startOnSimulatedDisk();
     StoreHandle handle = AdapterInternals.handle(adapter);
     handle.attach(
@@ -28,7 +28,7 @@ final class PipelinedSendsTest extends PowerCutCase {
     send("first");
 
     setDiskFull(true);
-    for (int i = 0; i < 2; i++) { // the queue tolerates one pending send
+    for (int i = 0; i < 2; i++) {
       ActiveMQConnection connection = connect();
       CompletableFuture<JMSException> refusal = new CompletableFuture<>();
       connection.setExceptionListener(refusal::complete);
@@ -40,7 +40,7 @@ final class PipelinedSendsTest extends PowerCutCase {
     send("second");
 
     Queue queue = (Queue) broker.getRegionBroker().getDestinationMap().get(QUEUE);
-    assertThat(queue.singlePendingSend()).as("may use its cache").isTrue();
+    assertThat(queue.getMessages().isCacheEnabled()).as("may use its cache").isTrue();
     assertThat(cutPower()).isEqualTo(Map.of("orders", 2L));
   }
 }
