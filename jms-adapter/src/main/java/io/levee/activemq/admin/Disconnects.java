@@ -280,8 +280,10 @@ public final class Disconnects {
   }
 
   private void noteReturned(MessageReference message) {
-    Optional.ofNullable(message.getMessageHardRef()).ifPresent(returned::add);
-    if (message.getMessageId().getEntryLocator() instanceof Position at) {
+    Optional<Message> loaded = Optional.ofNullable(message.getMessageHardRef());
+    loaded.ifPresent(returned::add);
+    if (loaded.map(Message::getMessageId).orElse(message.getMessageId()).getEntryLocator()
+        instanceof Position at) {
       returnedFromStore.add(at);
       anyFromStore = true;
     }

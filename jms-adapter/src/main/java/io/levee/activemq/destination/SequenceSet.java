@@ -63,7 +63,7 @@ final class SequenceSet {
       long end = Math.min(sequence + BLOCK, run.getValue().end());
       BitSet all = new BitSet();
       all.set(0, (int) (end - sequence));
-      removeAll(sequence, end);
+      cutOut(sequence, end);
       runs.put(sequence, new Run(end, all));
       run = runAt(sequence);
     }
@@ -78,12 +78,22 @@ final class SequenceSet {
   }
 
   void addAll(long from, long end) {
-    removeAll(from, end);
+    cutOut(from, end);
     put(from, end, null);
   }
 
+  /** A small gap turns its part of a range into bits, or each would cost an entry. */
   void removeAll(long from, long end) {
-    if (from < end && !runs.isEmpty()) {
+    if (end - from >= BLOCK) {
+      cutOut(from, end);
+    }
+    for (long each = next(from - 1); each < end; each = next(each)) {
+      remove(each);
+    }
+  }
+
+  private void cutOut(long from, long end) {
+    if (from < end) {
       splitAt(from);
       splitAt(end);
       runs.subMap(from, end).clear();

@@ -2,6 +2,7 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.schema.PriorityBand;
+import io.levee.store.Page;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -63,7 +64,11 @@ public final class UnreadScan {
     if (page.isEmpty()) {
       returnsBeforePage = unread.returns();
       try {
-        page.addAll(store.stalePage(LaneScan.request(lane, from - 1, wanted)).items());
+        Page<StoredMessage> read;
+        do { // a page is empty if its messages were removed during the read
+          read = store.stalePage(LaneScan.request(lane, from - 1, wanted));
+        } while (read.items().isEmpty() && read.more());
+        page.addAll(read.items());
       } catch (DamagedMessageException e) {
         long damaged = e.position().orElseThrow().sequence();
         if (damaged <= from) {

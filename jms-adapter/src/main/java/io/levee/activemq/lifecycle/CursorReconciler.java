@@ -21,7 +21,6 @@ import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
-import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
@@ -135,7 +134,7 @@ final class CursorReconciler {
     try {
       if (destination instanceof Queue queue) {
         PagedMessages paged = new PagedMessages(queue);
-        paged.dropWaiting(message -> wasRemoved(message, queues.get(queue).id()));
+        paged.dropWaiting(at -> wasRemoved(at, queues.get(queue).id()));
         if (queue.getMessages().isRecoveryRequired()) {
           load(queues.get(queue), added.get(queue), paged);
         }
@@ -166,12 +165,9 @@ final class CursorReconciler {
   }
 
   /** False if the stored message is damaged: the queue then has the only copy. */
-  private boolean wasRemoved(MessageReference message, int queueId) {
+  private boolean wasRemoved(Position position, int queueId) {
     try {
-      return message.isPersistent()
-          && message.getMessageId().getEntryLocator() instanceof Position position
-          && position.destinationId() == queueId
-          && reopened.read(position).isEmpty();
+      return position.destinationId() == queueId && reopened.read(position).isEmpty();
     } catch (StoreException e) {
       if (e.code() == StoreException.Code.CORRUPT) {
         return false;

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.broker.region.MessageReference;
@@ -58,6 +59,7 @@ final class BacklogCursor extends AbstractPendingMessageCursor
   private final Throttle retry = new Throttle(Duration.ofMillis(20), this::wake);
 
   private final Queue queue;
+  private final PagedMessages paged;
   private final MemoryBudget budget;
   private final PendingList cache;
   private final ReadPause pause = new ReadPause();
@@ -77,6 +79,7 @@ final class BacklogCursor extends AbstractPendingMessageCursor
   private BacklogCursor(Queue queue, QueueStoreAdapter store) {
     super(queue.isPrioritizedMessages());
     this.queue = queue;
+    this.paged = new PagedMessages(queue);
     this.store = store;
     this.unread = store.unread();
     this.budget = store.session().memory();
@@ -137,7 +140,7 @@ final class BacklogCursor extends AbstractPendingMessageCursor
       super.stop();
       nonPersistent.destroy();
       PagedMessages.under(
-          new PagedMessages(queue).cursorLock,
+          paged.cursorLock,
           () -> {
             cache.forEach(MessageReference::decrementReferenceCount);
             cache.clear();
@@ -159,7 +162,9 @@ final class BacklogCursor extends AbstractPendingMessageCursor
     }
     Message message = node.getMessage();
     boolean isNew = recordUniqueId(message.getMessageId());
-    if (isNew && mayCache() && (!isBudgeted() || budget.fits(message, usage()))) {
+    // If the audit has missed a duplicate, only the store can tell, and it may not have yet.
+    boolean known = cache.contains(message) || paged.get(message.getMessageId()) != null;
+    if (isNew && !known && mayCache() && (!isBudgeted() || budget.fits(message, usage()))) {
       message.incrementReferenceCount();
       cache.addMessageLast(message);
       return true;
@@ -290,6 +295,16 @@ final class BacklogCursor extends AbstractPendingMessageCursor
       read.setRedeliveryCounter(count);
     }
     return count != null;
+  }
+
+  /** Removes the unread messages that consumers have returned and that the store {@code lacks}. */
+  void dropReturned(Predicate<Position> lacks, Runnable afterEach) {
+    for (Position at : redeliveries.keySet()) {
+      if (lacks.test(at) && unread.remove(at)) {
+        forget(at);
+        afterEach.run();
+      }
+    }
   }
 
   /** Forgets the counter of an unread message that was removed. */

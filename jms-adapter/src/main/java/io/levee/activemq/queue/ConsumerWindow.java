@@ -23,6 +23,7 @@ final class ConsumerWindow {
 
   private volatile long wakeAtBytes = -1;
   private long dispatchesAtStart;
+  private boolean preferred;
 
   ConsumerWindow(LeveeQueue queue, MemoryBudget budget, Subscription consumer) {
     this.queue = queue;
@@ -42,8 +43,11 @@ final class ConsumerWindow {
   /**
    * Call before a round of dispatch. A window must not open during one, or its consumer would get a
    * message ahead of those that it was refused.
+   *
+   * @param preferred whether other consumers are to get only what does not fit into its prefetch
    */
-  void beginRound() {
+  void beginRound(boolean preferred) {
+    this.preferred = preferred;
     if (closed) {
       closeIfFull();
     }
@@ -62,7 +66,7 @@ final class ConsumerWindow {
 
   private void closeIfFull() {
     long held = bytes.get();
-    closed = !budget.mayHold(queue.getMemoryUsage(), held, keepsUntilAck);
+    closed = !budget.mayHold(queue.getMemoryUsage(), held, keepsUntilAck || preferred);
     wakeAtBytes = closed ? held / 2 : -1;
     if (closed && bytes.get() <= held / 2) { // and remove has missed that
       queue.wake.run();

@@ -127,12 +127,9 @@ public abstract class LeveeQueue extends Queue {
   @Override
   public void removeSubscription(ConnectionContext context, Subscription consumer, long last)
       throws Exception {
-    try {
-      if (!browsers.remove(context, consumer)) {
-        super.removeSubscription(context, consumer, last);
-      }
-    } finally {
-      windows.remove(consumer);
+    windows.remove(consumer); // first, or a search could dispatch to it after its removal
+    if (!browsers.remove(context, consumer)) {
+      super.removeSubscription(context, consumer, last);
     }
   }
 
@@ -201,10 +198,7 @@ public abstract class LeveeQueue extends Queue {
     long before = entries;
     try {
       paged.locked(() -> {
-        for (ConsumerWindow each : windows.values()) {
-          SelectorGuard.install(each.consumer);
-          each.beginRound();
-        }
+        beginRound();
         if (force) {
           fillAnyway(pageSize, expired);
         } else if (!windows.isEmpty() && dispatchPendingList.size() < pageSize) {
@@ -230,6 +224,20 @@ public abstract class LeveeQueue extends Queue {
         && (!messages.isEmpty() || !dispatchPendingList.isEmpty())
         && hasWaitingConsumer()) {
       wake.run(); // ActiveMQ would wait for an acknowledgement, and a batch consumer for messages
+    }
+  }
+
+  private void beginRound() {
+    int lowest = Integer.MAX_VALUE;
+    for (Subscription each : windows.keySet()) {
+      SelectorGuard.install(each);
+      lowest = Math.min(lowest, each.getConsumerInfo().getPriority());
+    }
+    for (ConsumerWindow each : windows.values()) {
+      each.beginRound(
+          isStrictOrderDispatch()
+              || (isUseConsumerPriority()
+                  && each.consumer.getConsumerInfo().getPriority() > lowest));
     }
   }
 
@@ -321,9 +329,13 @@ public abstract class LeveeQueue extends Queue {
 
   /** Pages in a message that has left the cursor. The caller holds the dispatch lock. */
   final QueueEntry enter(Message message) {
-    QueueEntry entry = new QueueEntry(this, message, ++entries);
+    QueueEntry entry = newEntry(message);
     paged.add(entry);
     return entry;
+  }
+
+  final QueueEntry newEntry(Message message) {
+    return new QueueEntry(this, message, ++entries);
   }
 
   /** ActiveMQ asks this last, before it gives {@code message} to {@code consumer}. */
@@ -418,7 +430,9 @@ public abstract class LeveeQueue extends Queue {
   final Message reread(Position at) {
     try {
       Optional<StoredMessage> found = stored.gate().call(store -> store.read(at));
-      Message message = found.isEmpty() ? null : stored.toJms(found.get()).orElse(null);
+      // Unlike a page, this must not skip a damaged message, or it would pass for removed.
+      Message message =
+          found.isEmpty() ? null : stored.session().messages().toJms(found.get()).orElse(null);
       if (message != null) {
         message.setRegionDestination(this);
       }
@@ -428,11 +442,13 @@ public abstract class LeveeQueue extends Queue {
     }
   }
 
+  /** Stands for a removed message. It is expired, so that nothing sends a copy of it. */
   final Message standIn(MessageId id) {
     Message message = new ActiveMQMessage();
     message.setMessageId(id);
     message.setDestination(destination);
     message.setPersistent(true);
+    message.setExpiration(1);
     message.setRegionDestination(this);
     return message;
   }
@@ -476,17 +492,27 @@ public abstract class LeveeQueue extends Queue {
     } finally {
       expire(expired);
     }
-    return !expired.isEmpty();
+    return expired.stream().anyMatch(QueueEntry::isDropped);
   }
 
-  /** Sends to other queues, so the caller holds no lock. */
+  /** Sends to other queues, so the caller holds no lock. After a failure, the rest wait again. */
   private void expire(List<QueueEntry> expired) {
-    for (QueueEntry each : expired) {
-      if (broker.isExpired(each)) {
-        messageExpired(createConnectionContext(), each);
-      } else { // a plug-in has taken care of it
-        paged.locked(() -> paged.remove(each));
-        each.drop();
+    try {
+      for (QueueEntry each : expired) {
+        if (broker.isExpired(each)) {
+          messageExpired(createConnectionContext(), each);
+        } else { // a plug-in has taken care of it
+          paged.locked(() -> paged.remove(each));
+          each.drop();
+        }
+      }
+    } finally {
+      if (!expired.isEmpty()) {
+        paged.locked(() -> {
+          List<QueueEntry> left = expired.stream().filter(each -> !each.isDropped()).toList();
+          left.forEach(QueueEntry::allowExpiry);
+          paged.putBack(left);
+        });
       }
     }
   }

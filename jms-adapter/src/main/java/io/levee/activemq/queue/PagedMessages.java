@@ -5,6 +5,7 @@ import io.levee.activemq.host.CursorMembers;
 import io.levee.store.Position;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
@@ -138,19 +139,29 @@ public final class PagedMessages implements QueueStoreAdapter.Reader {
     queue.getDestinationStatistics().getMessages().decrement();
   }
 
-  /** Drops those messages of the page that a reopened store {@code lacks}. */
-  public void dropWaiting(Predicate<MessageReference> lacks) {
+  /** Drops those of the messages that consumers have returned which a reopened store lacks. */
+  public void dropWaiting(Predicate<Position> lacks) {
     locked(() -> {
       for (MessageReference each : page().values()) {
         // A prepared branch has one that is acknowledged.
         if (each instanceof QueueMessageReference message
             && !message.isAcked()
-            && lacks.test(each)) {
+            && message.isPersistent()
+            && message.getMessageId().getEntryLocator() instanceof Position at
+            && lacks.test(at)) {
           page().remove(message);
           drop(message);
         }
       }
+      backlog().ifPresent(backlog -> backlog.dropReturned(lacks, this::countRemoval));
     });
+  }
+
+  /** Returns paged-in messages to their places in the page. The caller holds the dispatch lock. */
+  void putBack(List<? extends MessageReference> messages) {
+    if (!messages.isEmpty()) {
+      QueuePage.insert(messages, page(), new HashSet<>(redeliveries().values()));
+    }
   }
 
   /** Appends a stored message to a VM or file cursor, which reads the store only at its start. */

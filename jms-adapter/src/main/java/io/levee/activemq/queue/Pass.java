@@ -209,7 +209,7 @@ final class Pass {
     for (int i = 0; i < open.size() && dispatches == before; i++) {
       Demand demand = open.get(i);
       if (demand.progress.examines(sequence, message.getGroupID()) && demand.matches(context)) {
-        boolean settled = offer(demand, stored, message.getGroupID(), headersOnly ? null : message);
+        boolean settled = offer(demand, stored, message, headersOnly);
         if (!settled || demand.consumers.isEmpty()) {
           demand.progress.end(settled ? sequence : sequence - 1);
           open.remove(i--);
@@ -229,8 +229,9 @@ final class Pass {
   }
 
   /** Returns false if the demand has to meet this message again. */
-  private boolean offer(Demand demand, StoredMessage stored, String group, Message whole)
+  private boolean offer(Demand demand, StoredMessage stored, Message read, boolean headersOnly)
       throws Exception {
+    String group = read.getGroupID();
     boolean mayDispatch = lock() && !demand.consumers.isEmpty();
     Optional<Subscription> consumer = demand.consumerFor(group);
     if (mayDispatch && consumer.isEmpty()) {
@@ -238,8 +239,11 @@ final class Pass {
     }
     demand.progress.found();
     List<Message> taken = new ArrayList<>(1);
-    if (mayDispatch) {
-      queue.paged.locked(() -> backlog.takeUnread(stored, whole).ifPresent(taken::add));
+    if (queue.paged.get(read.getMessageId()) != null) { // its earlier copy is just being removed
+      queue.retry.request();
+    } else if (mayDispatch) {
+      queue.paged.locked(
+          () -> backlog.takeUnread(stored, headersOnly ? null : read).ifPresent(taken::add));
     }
     for (Message message : taken) {
       dispatch(message, consumer.orElseThrow(), demand);

@@ -113,7 +113,12 @@ public final class QueueClaims {
   }
 
   private void claim(MessageReference own) {
-    claims.put(own.getMessageId(), new IndirectMessageReference(own.getMessage()));
+    Message message = own.getMessage();
+    claims.put(
+        own.getMessageId(),
+        queue instanceof LeveeQueue levee
+            ? levee.newEntry(message)
+            : new IndirectMessageReference(message));
   }
 
   public static Position position(Message stored) {
@@ -201,7 +206,7 @@ public final class QueueClaims {
     QueuePage.insert(
         back.stream().filter(this::isRedelivery).toList(), paged.redeliveries(), Set.of());
     back.removeIf(this::isRedelivery);
-    QueuePage.insert(back, paged.page(), new HashSet<>(paged.redeliveries().values()));
+    paged.putBack(back);
   }
 
   private boolean isRedelivery(MessageReference own) {

@@ -267,6 +267,10 @@ final class QueueEntry implements QueueMessageReference {
     return first;
   }
 
+  synchronized void allowExpiry() {
+    expiryTaken = false;
+  }
+
   @Override
   public boolean isExpired() {
     return getExpiration() > 0 && System.currentTimeMillis() > getExpiration();

@@ -1,6 +1,7 @@
 package io.levee.activemq.destination;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 import java.util.BitSet;
 import java.util.Random;
@@ -37,6 +38,19 @@ final class SequenceSetTest {
       assertThat(set.next(after)).isEqualTo(next < 0 ? SequenceSet.NONE : next);
       assertThat(set.isEmpty()).isEqualTo(model.isEmpty());
     }
+  }
+
+  @Test
+  void smallGapsCostNoEntryEach() {
+    SequenceSet set = new SequenceSet();
+    set.addAll(1, 100_000);
+
+    for (long gap = 2; gap < 100_000; gap += 3) {
+      set.removeAll(gap, gap + 2);
+    }
+
+    assertThat(set).extracting("runs", MAP).hasSizeLessThan(60);
+    assertThat(set.next(50_000)).isEqualTo(50_002);
   }
 
   @Test

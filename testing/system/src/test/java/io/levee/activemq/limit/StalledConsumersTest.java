@@ -20,6 +20,8 @@ import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.MutableBrokerFilter;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.MessageDispatch;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.ProducerId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -170,6 +172,43 @@ final class StalledConsumersTest extends MemoryCase {
       assertDelivers(queue, 0, 40);
     }
     assertNothingIsLeft();
+  }
+
+  @Test
+  void aBurstDoesNotSpillOverToAConsumerOfLowerPriority() throws Exception {
+    startBroker();
+    Session session = connect("ranked").createSession();
+    MessageConsumer preferred =
+        session.createConsumer(new ActiveMQQueue(QUEUE.getQueueName() + "?consumer.priority=10"));
+    session.createConsumer(QUEUE);
+    region(QUEUE).pauseDispatch();
+    publish(QUEUE, 0, 40);
+
+    region(QUEUE).resumeDispatch();
+
+    expect(preferred, 0, 40);
+  }
+
+  @Test
+  void aDuplicateThatTheAuditMissesDoesNotHoldUpTheQueue() throws Exception {
+    policy.setEnableAudit(false);
+    startBroker();
+    MessageConsumer consumer =
+        connect("holds").createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE);
+    ActiveMQConnection producer = (ActiveMQConnection) connect("repeats");
+    producer.createSession().createProducer(QUEUE);
+
+    for (int number : new int[] {1, 1, 2}) {
+      var message = storable(QUEUE, number);
+      message.setProducerId(
+          new ProducerId(producer.getConnectionInfo().getConnectionId() + ":1:1"));
+      message.setMessageId(new MessageId(message.getProducerId(), number));
+      producer.syncSendPacket(message);
+      until(() -> inFlight(QUEUE) == number);
+    }
+
+    expect(consumer, 1, 3);
+    assertThat(region(QUEUE).getPendingMessageCount()).isEqualTo(2);
   }
 
   private void assertFlowsThrough(ActiveMQQueue queue) throws Exception {
