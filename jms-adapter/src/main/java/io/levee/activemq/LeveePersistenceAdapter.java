@@ -320,7 +320,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
           newJobSchedulers());
       handle.gate().setReopens(isOpenedAgainAfterFailures());
     }
-    start.started(handle.gate().call(store -> store.dtx().storeId()));
+    start.started(handle.call(store -> store.dtx().storeId()));
     handle.transactions().resolveAtStart();
     handle.opened().sequence().start();
     if (brokerService != null && brokerService.getRegionBroker() instanceof RegionBroker region) {

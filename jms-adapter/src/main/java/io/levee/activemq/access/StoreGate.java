@@ -102,15 +102,6 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
     return store;
   }
 
-  /** Like {@link #call}, for an operation without a result. */
-  public void run(Consumer<MessageStore> operation) throws IOException {
-    try {
-      operation.accept(store);
-    } catch (StoreException e) {
-      throw translated(e);
-    }
-  }
-
   /**
    * Reports a failed store to the broker, without disk access.
    *

@@ -42,11 +42,11 @@ public final class BranchControl {
 
   public TabularData list(long afterNumber, int limit) throws Exception {
     return OpenData.branches(
-        handle.gate().call(store -> store.dtx().list(afterNumber, limit)).items(), partIndex());
+        handle.call(store -> store.dtx().list(afterNumber, limit)).items(), partIndex());
   }
 
   private PartIndex partIndex() throws IOException {
-    return handle.gate().call(PartIndex::new);
+    return handle.call(PartIndex::new);
   }
 
   /** A line for the branch and one for each of its operations, then the same for its parts. */
@@ -61,7 +61,7 @@ public final class BranchControl {
       lines.add(BranchRecovery.described(each) + index.label(each.id()));
       int limit = left + 1; // one more tells whether any are left out
       Page<BranchOperation> page =
-          handle.gate().call(store -> store.dtx().operations(each.id(), -1, limit));
+          handle.call(store -> store.dtx().operations(each.id(), -1, limit));
       page.items().stream().limit(left).forEach(operation -> lines.add(described(operation)));
       left -= page.items().size();
       if (left < 0 || page.more()) {
@@ -92,20 +92,16 @@ public final class BranchControl {
     end(text, PreparedBranches::forceRollback, Transaction::rollback);
   }
 
-  private interface InStore {
-    void end(PreparedBranches prepared, BranchId id) throws Exception;
-  }
-
   private interface InBroker {
     void end(Transaction transaction) throws Exception;
   }
 
   /** Its transaction manager may be about to end it, too: the first of them does. */
-  private void end(String text, InStore inStore, InBroker inBroker) throws Exception {
+  private void end(String text, PreparedBranches.End inStore, InBroker inBroker) throws Exception {
     BranchId id = BranchId.parse(text.trim());
     if (BranchParts.isPart(id)) {
       require(text);
-      handle.gate().run(store -> new PartIndex(store).requireNotAPart(id));
+      handle.run(store -> new PartIndex(store).requireNotAPart(id));
     }
     PreparedBranches prepared = handle.prepared();
     prepared.inTurn(
@@ -130,7 +126,7 @@ public final class BranchControl {
   public void forget(String text) throws IOException {
     BranchInfo branch = require(text);
     if (BranchParts.isPart(branch.id())) {
-      handle.gate().run(store -> new PartIndex(store).requireForgettable(branch.id()));
+      handle.run(store -> new PartIndex(store).requireForgettable(branch.id()));
     }
     handle.prepared().forget(branch.id());
     LOG.warn("{} was forgotten by an operator", BranchRecovery.described(branch));
@@ -148,7 +144,6 @@ public final class BranchControl {
   private BranchInfo require(String text) throws IOException {
     BranchId id = BranchId.parse(text.trim());
     return handle
-        .gate()
         .call(store -> store.dtx().find(id))
         .orElseThrow(() ->
             new IllegalArgumentException(

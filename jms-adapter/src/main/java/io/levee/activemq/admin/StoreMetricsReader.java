@@ -55,7 +55,7 @@ public abstract class StoreMetricsReader extends PersistenceAdapterView
     if (!failure.isEmpty()) {
       throw new IOException(failure);
     }
-    return handle.gate().call(store -> store.diskUse(limit));
+    return handle.call(store -> store.diskUse(limit));
   }
 
   @Override

@@ -1,13 +1,11 @@
 package io.levee.activemq.destination;
 
-import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.limit.StoreQuotas;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.transaction.BranchAccess;
 import io.levee.activemq.transaction.PreparedBranches;
-import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
@@ -19,13 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.activemq.command.TransactionId;
 
 /**
  * Holds the stores while the adapter is started. Broker filters, plug-ins and the MBean are created
  * before the store opens or outlive it, so they look it up here on each call. Thread-safe.
  */
-public final class StoreHandle implements StoreAccess, BranchAccess, ScheduledSends.Store {
+public final class StoreHandle implements BranchAccess {
 
   private final Supplier<String> adapterName;
   private final Supplier<StoreOptions> options;
@@ -94,11 +91,6 @@ public final class StoreHandle implements StoreAccess, BranchAccess, ScheduledSe
   @Override
   public PreparedBranches prepared() throws IOException {
     return transactions().prepared();
-  }
-
-  @Override
-  public void discardCollected(TransactionId id) throws IOException {
-    transactions().discardCollected(id);
   }
 
   /** The store's metrics; empty while the adapter is stopped. */

@@ -6,16 +6,13 @@ import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 /**
  * Finds private members, and collects the missing ones so that one error can name them all. Each
  * method returns null for a member that is missing, has another type or is inaccessible.
  */
 final class MemberLookup {
-
-  private interface Search<T> {
-    T find() throws ReflectiveOperationException;
-  }
 
   private final Map<String, Throwable> missing = new LinkedHashMap<>();
 
@@ -51,10 +48,10 @@ final class MemberLookup {
     return MethodHandles.privateLookupIn(owner, MethodHandles.lookup());
   }
 
-  private <T> T find(String member, Search<T> search) {
+  private <T> T find(String member, Callable<T> search) {
     try {
-      return search.find();
-    } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+      return search.call();
+    } catch (Exception | LinkageError e) {
       missing.put(member, e);
       return null;
     }

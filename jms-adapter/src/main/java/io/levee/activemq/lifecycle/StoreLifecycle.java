@@ -278,7 +278,7 @@ public final class StoreLifecycle {
 
   /** Describes the open store in {@code storeDirectory} for the log. */
   public String startLine(Path storeDirectory) throws IOException {
-    return handle.gate().call(store -> startLine(storeDirectory, store));
+    return handle.call(store -> startLine(storeDirectory, store));
   }
 
   /** The line that a broker logs once its store is open. Reads no message. */

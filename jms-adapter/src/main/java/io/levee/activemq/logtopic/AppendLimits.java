@@ -36,7 +36,7 @@ public final class AppendLimits {
   void require(Message message) throws IOException {
     message.beforeMarshall(null);
     if (message.getContent() != null) {
-      handle.gate().run(store -> requireHeap(heapFor(message.getContent().getLength(), false)));
+      handle.run(store -> requireHeap(heapFor(message.getContent().getLength(), false)));
     }
   }
 

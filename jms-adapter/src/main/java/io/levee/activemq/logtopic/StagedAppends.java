@@ -65,7 +65,7 @@ final class StagedAppends {
   /** Appends at commit. {@code published} runs once staged messages have become readable. */
   void append(Transaction transaction, String topic, TopicMessage message, Runnable published)
       throws IOException {
-    MessageStore store = handle.gate().call(Function.identity());
+    MessageStore store = handle.call(Function.identity());
     TransactionId id = transaction.getTransactionId();
     Optional<BranchId> branch =
         id.isXATransaction() ? Optional.of(BrokerXid.branch(id)) : Optional.empty();
@@ -130,7 +130,7 @@ final class StagedAppends {
 
   /** Resolves the staging topics of the previous run. No transaction may be open. */
   void recover() throws IOException {
-    handle.gate().call(StagingTopic::list).forEach(this::resolve);
+    handle.call(StagingTopic::list).forEach(this::resolve);
   }
 
   /** Retries those that were in doubt or failed, and returns whether there were any. */
@@ -143,7 +143,7 @@ final class StagedAppends {
   /** The transaction's outcome is final, so a failure here is retried, not sent to the client. */
   private void resolve(StagingTopic staging) {
     try {
-      if (handle.gate().call(staging::resolve)) {
+      if (handle.call(staging::resolve)) {
         unresolved.remove(staging);
       } else {
         unresolved.add(staging);

@@ -74,7 +74,7 @@ public final class StoredTopicLog {
 
   /** The topics that have a log, also those that the broker has removed. */
   List<ActiveMQDestination> topics() throws IOException {
-    return handle.gate().call(store -> store.topics().list()).stream()
+    return handle.call(store -> store.topics().list()).stream()
         .map(TopicInfo::name)
         .filter(name -> name.startsWith(ActiveMQDestination.TOPIC_QUALIFIED_PREFIX))
         .map(name -> ActiveMQDestination.createDestination(name, ActiveMQDestination.TOPIC_TYPE))
@@ -85,16 +85,14 @@ public final class StoredTopicLog {
   /** Makes the log of a topic ready; one that is there is kept as the topic's policy says now. */
   void open(ActiveMQDestination topic) throws IOException {
     TopicOptions options = policies.options(topic);
-    handle
-        .gate()
-        .run(store -> {
-          Optional<TopicInfo> there = store.topics().find(name(topic));
-          if (there.isEmpty()) {
-            store.topics().create(name(topic), options);
-          } else if (!there.get().options().equals(options)) {
-            store.topics().alter(name(topic), options);
-          }
-        });
+    handle.run(store -> {
+      Optional<TopicInfo> there = store.topics().find(name(topic));
+      if (there.isEmpty()) {
+        store.topics().create(name(topic), options);
+      } else if (!there.get().options().equals(options)) {
+        store.topics().alter(name(topic), options);
+      }
+    });
   }
 
   static String name(ActiveMQDestination topic) {
@@ -274,7 +272,7 @@ public final class StoredTopicLog {
 
   /** Returns the next messages, oldest first. Empty at the end of the log. */
   TopicPage read(ActiveMQDestination topic, Seek after, int limit) throws IOException {
-    return handle.gate().call(store -> store.topics().get(name(topic)).read(after, limit));
+    return handle.call(store -> store.topics().get(name(topic)).read(after, limit));
   }
 
   /** The position up to which a consumer has come, if it is stored. */
@@ -287,18 +285,16 @@ public final class StoredTopicLog {
 
   /** Stores how far a consumer has come. That survives the death of the broker's process. */
   void savePosition(ActiveMQDestination topic, String consumer, long position) throws IOException {
-    handle
-        .gate()
-        .run(store -> {
-          StoreTransaction move = store.begin();
-          move.seek(name(topic), consumer, Seek.after(position));
-          move.commit(CommitDurability.BUFFERED);
-        });
+    handle.run(store -> {
+      StoreTransaction move = store.begin();
+      move.seek(name(topic), consumer, Seek.after(position));
+      move.commit(CommitDurability.BUFFERED);
+    });
   }
 
   /** Forgets how far a consumer has come, if that is stored. */
   void forgetPosition(ActiveMQDestination topic, String consumer) throws IOException {
-    handle.gate().run(store -> store.topics().get(name(topic)).reader(consumer).remove());
+    handle.run(store -> store.topics().get(name(topic)).reader(consumer).remove());
   }
 
   /** The consumers whose position is stored. */
@@ -307,7 +303,7 @@ public final class StoredTopicLog {
   }
 
   private List<ReaderInfo> readers(ActiveMQDestination topic) throws IOException {
-    return handle.gate().call(store -> store.topics().get(name(topic)).info().readers());
+    return handle.call(store -> store.topics().get(name(topic)).info().readers());
   }
 
   /** The message as it was sent, a new object each time. */

@@ -11,7 +11,6 @@ import io.levee.store.CommitDurability;
 import io.levee.store.Item;
 import io.levee.store.ItemRequest;
 import io.levee.store.MessageIdentity;
-import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
@@ -305,14 +304,11 @@ public final class JobTable {
     }
   }
 
-  private interface Work {
-    void in(StoreTransaction transaction);
-  }
-
-  private void commit(Work work, CommitDurability durability) throws IOException {
-    store.call((MessageStore open) -> {
+  private void commit(Consumer<StoreTransaction> work, CommitDurability durability)
+      throws IOException {
+    store.call(open -> {
       StoreTransaction transaction = open.begin();
-      work.in(transaction);
+      work.accept(transaction);
       return transaction.commit(durability);
     });
   }

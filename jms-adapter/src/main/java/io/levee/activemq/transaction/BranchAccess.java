@@ -1,16 +1,20 @@
 package io.levee.activemq.transaction;
 
+import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.limit.TransactionLimits;
+import io.levee.leveldb.StoreOptions;
 import java.io.IOException;
-import org.apache.activemq.command.TransactionId;
 
-/** Reaches the store that is open now. Each method throws while the adapter is stopped. */
-public interface BranchAccess {
-
+/** The store that is open now, and its settings. Only the settings outlast the adapter's stop. */
+public interface BranchAccess extends StoreAccess {
   StoreGate gate() throws IOException;
+
+  TransactionStoreAdapter transactions() throws IOException;
 
   PreparedBranches prepared() throws IOException;
 
-  /** Drops the operations of a transaction that is not prepared. */
-  void discardCollected(TransactionId id) throws IOException;
+  StoreOptions options();
+
+  TransactionLimits limits();
 }

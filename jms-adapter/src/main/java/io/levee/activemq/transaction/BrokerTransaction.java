@@ -38,7 +38,7 @@ import org.apache.activemq.command.TransactionId;
  * acknowledgement. Operations on a destination that was removed before the commit or prepare are
  * left out.
  */
-public final class BrokerTransaction implements BranchWork {
+public final class BrokerTransaction {
 
   private record Addition(
       SendTarget destination, int operation, Consumer<Receipt.Outcome> announcement) {}
@@ -187,8 +187,7 @@ public final class BrokerTransaction implements BranchWork {
    *
    * @return whether there is anything to commit
    */
-  @Override
-  public synchronized boolean prepare(BranchId branch, Optional<String> owner) {
+  synchronized boolean prepare(BranchId branch, Optional<String> owner) {
     Function<StoreTransaction, Vote> write =
         tx ->
             owner.isPresent()
@@ -356,8 +355,8 @@ public final class BrokerTransaction implements BranchWork {
     }
   }
 
-  @Override
-  public boolean hasParts() {
+  /** Whether it was prepared with {@link BranchParts}. */
+  boolean hasParts() {
     return !partEnds.isEmpty();
   }
 
@@ -372,9 +371,11 @@ public final class BrokerTransaction implements BranchWork {
     jobs = WriteAheadJobs.NONE;
   }
 
-  /** The second phase writes a batch like the first, and the heap may have filled since. */
-  @Override
-  public synchronized void beforeBranchCommit() {
+  /**
+   * Runs before the second phase, which writes a batch like the first: the heap may have filled
+   * since. If it throws, the branch stays in doubt.
+   */
+  synchronized void beforeBranchCommit() {
     limits.requireHeapForBatch(batchOperations, batchBytes, true);
     beforeStoring();
   }
@@ -393,9 +394,12 @@ public final class BrokerTransaction implements BranchWork {
     }
   }
 
-  /** Passes the outcome of each addition in {@code part} to its announcement callback. */
-  @Override
-  public void announce(Receipt receipt, int part) {
+  /**
+   * Tells the destinations about the committed sends, on the store's commit thread.
+   *
+   * @param part the number of the part that was committed, or 0 for the transaction itself
+   */
+  void announce(Receipt receipt, int part) {
     int from = part == 0 ? 0 : partEnds.get(part - 1);
     int to = hasParts() ? partEnds.get(part) : additions.size();
     for (Addition addition : additions.subList(from, to)) {

@@ -84,7 +84,6 @@ public final class InDoubtRemovalGuard {
         storeDestination,
         () ->
             branches
-                .gate()
                 .call(store -> store.dtx().needing(storeDestination))
                 .map(branch -> new Need(branch, storeDestination + " cannot be removed")),
         removal);
@@ -183,8 +182,7 @@ public final class InDoubtRemovalGuard {
     Function<Destination, String> refusal =
         topic ->
             "The durable subscription %s of %s cannot be %s".formatted(subscription, topic, action);
-    whenNotNeeded(
-        name, () -> branches.gate().call(store -> needing(store, name, refusal)), removal);
+    whenNotNeeded(name, () -> branches.call(store -> needing(store, name, refusal)), removal);
   }
 
   private static Optional<Need> needing(

@@ -37,6 +37,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class PreparedBranches {
 
+  /** One of the methods that commit or roll back a branch. */
+  public interface End {
+    void end(PreparedBranches prepared, BranchId id) throws IOException;
+  }
+
   /** The queues, which must hear of what a recovered branch does. */
   public interface Queues {
 
@@ -82,7 +87,7 @@ public final class PreparedBranches {
   }
 
   /** Prepares {@code work}. The branch is not tracked if it has nothing to commit. */
-  public void prepare(BranchId id, Optional<String> owner, BranchWork work) throws IOException {
+  void prepare(BranchId id, Optional<String> owner, BrokerTransaction work) throws IOException {
     gate.run(store -> {
       try {
         if (work.prepare(id, owner)) {
@@ -97,7 +102,7 @@ public final class PreparedBranches {
     });
   }
 
-  private void track(BranchId id, BranchWork work) {
+  private void track(BranchId id, BrokerTransaction work) {
     known.put(id, new Branch(work::beforeBranchCommit, work::announce, List.of(), work.hasParts()));
   }
 
@@ -177,7 +182,7 @@ public final class PreparedBranches {
     List<Position> gone = dismissedBy(id, branch);
     gate.run(store -> branch.beforeCommit().run());
     Consumer<Receipt> announcement = receipt -> branch.announcement().accept(receipt, 0);
-    unlessEnded(() -> gate.run(store -> end.accept(store.dtx(), announcement)));
+    unlessEnded(dtx -> end.accept(dtx, announcement));
     finishParts(id, branch);
     known.remove(id);
     dismissed.remove(gone);
@@ -206,7 +211,7 @@ public final class PreparedBranches {
         branch.heldInQueues().stream().filter(position -> !dismissed.contains(position)).toList();
     returning.forEach(queues::exclude);
     unwanted.forEach(queues::exclude);
-    unlessEnded(() -> gate.run(store -> end.accept(store.dtx())));
+    unlessEnded(end);
     finishParts(id, branch);
     returning.forEach(queues::add);
     known.remove(id);
@@ -275,17 +280,13 @@ public final class PreparedBranches {
     unlisted.remove(branch);
   }
 
-  private interface Ending {
-    void run() throws IOException;
-  }
-
   /**
    * Completes a branch, and ignores {@code UNKNOWN_BRANCH}. That error means an earlier attempt
    * succeeded: the store wrote the outcome, failed before it replied, and was reopened.
    */
-  private static void unlessEnded(Ending ending) throws IOException {
+  private void unlessEnded(Consumer<DtxStore> end) throws IOException {
     try {
-      ending.run();
+      gate.run(store -> end.accept(store.dtx()));
     } catch (IOException e) {
       if (!(e.getCause() instanceof StoreException refusal)
           || refusal.code() != Code.UNKNOWN_BRANCH) {

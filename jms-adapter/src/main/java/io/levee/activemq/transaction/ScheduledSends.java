@@ -1,15 +1,12 @@
 package io.levee.activemq.transaction;
 
 import io.levee.activemq.access.Sender;
-import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.limit.DerivedContext;
 import io.levee.activemq.limit.Refusals;
-import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.scheduler.NewJob;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
-import io.levee.leveldb.StoreOptions;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -32,21 +29,12 @@ import org.apache.activemq.transaction.Transaction;
  */
 public final class ScheduledSends {
 
-  /** The store that is open now, and its settings. */
-  public interface Store extends StoreAccess {
-    TransactionStoreAdapter transactions() throws IOException;
-
-    StoreOptions options();
-
-    TransactionLimits limits();
-  }
-
   private final Broker broker;
   private final Sender next;
-  private final Store store;
+  private final BranchAccess store;
   private final StoredJobSchedulers schedulers; // null if the jobs are in another store
 
-  public ScheduledSends(Broker broker, Store store, Sender next) {
+  public ScheduledSends(Broker broker, BranchAccess store, Sender next) {
     this.broker = broker;
     this.next = next;
     this.store = store;

@@ -224,17 +224,13 @@ public final class TransactionStoreAdapter implements TransactionStore {
     }
   }
 
-  private interface End {
-    void end(PreparedBranches prepared, BranchId id) throws IOException;
-  }
-
   /**
    * Forces the outcome of a branch that is still in doubt. {@code XaOutcomes} applies a transaction
    * manager's decision to the store before the broker calls this class, so such a call comes from
    * an operator, through the broker's own MBean of a recovered transaction. That MBean's contract
    * removes the branch from the list of prepared transactions.
    */
-  private void endForOperator(TransactionId id, End end) throws IOException {
+  private void endForOperator(TransactionId id, PreparedBranches.End end) throws IOException {
     BranchId branch = BrokerXid.branch(id);
     if (prepared.contains(branch)) {
       end.end(prepared, branch);

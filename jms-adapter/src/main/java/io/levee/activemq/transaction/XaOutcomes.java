@@ -78,7 +78,7 @@ public final class XaOutcomes {
       return !BranchOwners.owns(context, open);
     }
     BranchId branch = named(id);
-    Optional<String> owner = branches.gate().call(store -> store.dtx().owner(branch));
+    Optional<String> owner = branches.call(store -> store.dtx().owner(branch));
     return owner.isPresent() && !BranchOwners.owns(context, BrokerXid.xid(branch), owner.get());
   }
 
@@ -105,7 +105,7 @@ public final class XaOutcomes {
       throws Exception {
     BranchId branch = named(id);
     if (!unconfirmed.contains(transaction(context, id))
-        || branches.gate().call(store -> store.dtx().find(branch)).isPresent()) {
+        || branches.call(store -> store.dtx().find(branch)).isPresent()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -175,7 +175,7 @@ public final class XaOutcomes {
           id,
           () -> {
             if (BrokerTransactions.findBranch(broker, id).isEmpty()) {
-              branches.discardCollected(id);
+              branches.transactions().discardCollected(id);
             }
             return null;
           });
@@ -215,15 +215,11 @@ public final class XaOutcomes {
     return id.isXATransaction() && transaction(context, id).isPrepared();
   }
 
-  private interface End {
-    void end(PreparedBranches prepared, BranchId id) throws IOException;
-  }
-
   /**
    * Completes the branch in the store first. The broker would forget the transaction before the
    * store has completed it, so after a failure the transaction manager could not retry.
    */
-  private void end(TransactionId id, End end) throws Exception {
+  private void end(TransactionId id, PreparedBranches.End end) throws Exception {
     try {
       end.end(branches.prepared(), named(id));
     } catch (IOException e) {
@@ -265,7 +261,7 @@ public final class XaOutcomes {
     long after = 0;
     while (page.more()) {
       long from = after;
-      page = branches.gate().call(store -> store.dtx().list(from, PAGE));
+      page = branches.call(store -> store.dtx().list(from, PAGE));
       for (BranchInfo branch : page.items()) {
         after = branch.number();
         if (branch.state() != State.PREPARED
@@ -285,7 +281,6 @@ public final class XaOutcomes {
     }
     BranchId branch = named(id);
     return branches
-        .gate()
         .call(store -> store.dtx().find(branch))
         .filter(known -> known.state() != State.PREPARED);
   }
