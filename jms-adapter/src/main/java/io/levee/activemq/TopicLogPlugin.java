@@ -1,7 +1,6 @@
 package io.levee.activemq;
 
 import io.levee.activemq.host.PropertyText;
-import io.levee.activemq.logtopic.AppendLimits;
 import io.levee.activemq.logtopic.LogPolicies;
 import io.levee.activemq.logtopic.ReplayBroker;
 import io.levee.activemq.logtopic.StoredTopicLog;
@@ -13,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerPlugin;
-import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.filter.DestinationMap;
@@ -87,12 +85,7 @@ public final class TopicLogPlugin implements BrokerPlugin {
       throw new IllegalStateException(
           "TopicLogPlugin has no policies. Add a TopicLogPolicy for the log topics, or remove the plug-in.");
     }
-    BrokerService service = broker.getBrokerService();
-    AppendLimits limits =
-        new AppendLimits(
-            adapter.handle(), () -> service.getSystemUsage().getMemoryUsage().getUsage());
-    StoredTopicLog log =
-        new StoredTopicLog(adapter.handle(), new TopicLogPolicyMap(policies), limits);
+    StoredTopicLog log = new StoredTopicLog(adapter.handle(), new TopicLogPolicyMap(policies));
     // Below all plug-ins, so that authorization comes first whatever their order.
     if (!(broker.getAdaptor(TransactionFilter.class) instanceof TransactionFilter above)) {
       throw new IllegalStateException(

@@ -10,6 +10,7 @@ import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.edit.Edit;
@@ -35,8 +36,6 @@ import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.command.ActiveMQDestination;
-import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.command.ActiveMQTopic;
 
 /** Passes each edit to the part of the broker that owns its subject, or else to the store. */
 public final class BrokerEditor implements Editor {
@@ -241,15 +240,10 @@ public final class BrokerEditor implements Editor {
     }
   }
 
-  static ActiveMQDestination name(io.levee.store.Destination storeDestination) {
-    return storeDestination.kind() == io.levee.store.Destination.Kind.TOPIC
-        ? new ActiveMQTopic(storeDestination.name())
-        : new ActiveMQQueue(storeDestination.name());
-  }
-
   /** The broker's queue or topic without its interceptors, or null if it has none. */
   static Destination region(Broker broker, io.levee.store.Destination storeDestination) {
-    return unwrap(broker.getDestinationMap(name(storeDestination)).get(name(storeDestination)));
+    ActiveMQDestination name = BrokerDestinations.toJms(storeDestination);
+    return unwrap(broker.getDestinationMap(name).get(name));
   }
 
   static Destination unwrap(Destination outermost) {

@@ -8,6 +8,7 @@ import io.levee.activemq.limit.StoreQuotas;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.PartIndex;
+import io.levee.leveldb.BackupInfo;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.DiskHolder;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.management.openmbean.ArrayType;
 import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.CompositeDataSupport;
 import javax.management.openmbean.CompositeType;
@@ -172,5 +174,29 @@ public final class OpenData {
                   use.dropped()
                 });
     return QUOTA.table("Quotas", rows, "quota", "destinations");
+  }
+
+  static CompositeData backup(BackupInfo info) throws OpenDataException {
+    Row row =
+        new Row(
+            "Backup",
+            "A backup",
+            List.of(
+                new Column("storeId", STRING, "Id of the store"),
+                new Column("commitNumber", LONG, "Last commit in the backup"),
+                new Column("createdAt", STRING, "Time when the backup began"),
+                new Column("bytes", LONG, "Size of the backup"),
+                new Column("copiedBytes", LONG, "Bytes that this call wrote"),
+                new Column(
+                    "warnings", ArrayType.getArrayType(STRING), "What an operator should know")));
+    Object[] values = {
+      info.storeId().toString(),
+      info.commitNumber(),
+      info.createdAt().toString(),
+      info.bytes(),
+      info.copiedBytes(),
+      info.warnings().toArray(String[]::new)
+    };
+    return new CompositeDataSupport(row.type(), row.names(), values);
   }
 }

@@ -6,6 +6,7 @@ import io.levee.activemq.admin.QueueBatch.Outcome;
 import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.queue.QueueClaims;
+import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.Corrections;
 import io.levee.activemq.transaction.DismissedMessages;
 import io.levee.leveldb.edit.Edit;
@@ -94,7 +95,7 @@ final class QueueEditor {
     } else if (target.filter(this::isUnfit).isPresent()) {
       edit.leave(target.get() + " cannot take it now");
     } else {
-      Item item = new Item(message.get(), target.map(BrokerEditor::name));
+      Item item = new Item(message.get(), target.map(BrokerDestinations::toJms));
       item.content = Corrections.apply(edit, item.message);
       items.put(item, edit);
     }
@@ -103,7 +104,7 @@ final class QueueEditor {
   private boolean isUnfit(Destination target) {
     return target.kind() == Destination.Kind.DEAD_LETTER_CHANNEL
         || target.equals(store.storeDestination())
-        || BrokerEditor.name(target).isComposite();
+        || BrokerDestinations.toJms(target).isComposite();
   }
 
   private List<Subscription> consumers(Collection<Item> items) {

@@ -9,6 +9,7 @@ import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.queue.CursorScan;
+import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.Corrections;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.JmsSubscriptions;
@@ -64,7 +65,7 @@ final class TopicEditor {
   void prepareTargets(List<Edit> edits) throws Exception {
     for (Destination target :
         edits.stream().flatMap(edit -> edit.operation().target().stream()).distinct().toList()) {
-      ActiveMQDestination name = BrokerEditor.name(target);
+      ActiveMQDestination name = BrokerDestinations.toJms(target);
       // A send to a topic takes its subscriptions' locks, and the move holds one already.
       if (target.kind() != Destination.Kind.QUEUE || name.isComposite()) {
         throw new IOException(
@@ -275,7 +276,7 @@ final class TopicEditor {
     }
     try {
       return ReportedSize.withoutGrowth(
-          () -> transaction.resend(message, BrokerEditor.name(target)));
+          () -> transaction.resend(message, BrokerDestinations.toJms(target)));
     } catch (Exception e) {
       return Optional.of(target + " has refused it: " + BrokerEditor.reason(e));
     }

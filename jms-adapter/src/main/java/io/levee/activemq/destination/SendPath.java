@@ -2,6 +2,7 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.limit.CommitPart;
 import io.levee.activemq.limit.RefusalReports;
 import io.levee.activemq.scheduler.FiredJob;
@@ -43,7 +44,6 @@ import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.store.IndexListener;
-import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
 
@@ -83,11 +83,8 @@ public final class SendPath {
 
   /** A cursor update takes the queue's locks, for which the committing thread must not wait. */
   static final Executor UPDATERS =
-      Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "levee-cursor-update");
-        thread.setDaemon(true);
-        return thread;
-      });
+      Executors.newCachedThreadPool(
+          Thread.ofPlatform().daemon().name("levee-cursor-update").factory());
 
   private final DestinationStore store;
   private final StoreSession session;
@@ -262,13 +259,8 @@ public final class SendPath {
    * addresses it to no consumer, just before the dispatch, when all copies of it have been made.
    */
   private static void withholdFromSubscribers(Transaction transaction, Message message) {
-    transaction.addSynchronization(
-        new Synchronization() {
-          @Override
-          public void afterCommit() {
-            message.setTargetConsumerId(new ConsumerId("levee:0:0"));
-          }
-        });
+    BrokerTransactions.afterCommit(
+        transaction, () -> message.setTargetConsumerId(new ConsumerId("levee:0:0")));
   }
 
   // Dead letters.

@@ -2,6 +2,7 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.store.Position;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,6 @@ import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.InlineListenableFuture;
 import org.apache.activemq.store.ListenableFuture;
 import org.apache.activemq.store.MessageRecoveryListener;
-import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 
 /**
@@ -62,21 +62,12 @@ final class UndispatchedMessages {
         if (transaction == null || transaction.getState() > Transaction.IN_USE_STATE) {
           dispatched(id);
         } else {
-          dispatchedAfterCommit(transaction, id); // ActiveMQ before 6.3 calls get before the commit
+          // ActiveMQ before 6.3 calls get before the commit.
+          BrokerTransactions.afterCommit(transaction, () -> dispatched(id));
         }
         return null;
       }
     };
-  }
-
-  private void dispatchedAfterCommit(Transaction transaction, MessageId id) {
-    transaction.addSynchronization(
-        new Synchronization() {
-          @Override
-          public void afterCommit() {
-            dispatched(id);
-          }
-        });
   }
 
   /** Call when {@code listener} has taken a message from a page. */

@@ -15,14 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.Connection;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
-import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.command.ExceptionResponse;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.Response;
@@ -299,22 +297,11 @@ final class FanOut {
       if (broker.isStopping() || broker.isStopped()) {
         room.completeExceptionally(
             new IOException("The broker stopped while the send was blocked."));
-      } else if (isAnyDestinationFull()) {
+      } else if (DestinationSettings.all(broker).anyMatch(each -> each.getMemoryUsage().isFull())) {
         IN_A_SECOND.execute(this::checkForLostReplies);
       } else {
         room.complete(null);
       }
-    }
-
-    private boolean isAnyDestinationFull() {
-      return broker.getRegionBroker() instanceof RegionBroker regions
-          && Stream.of(
-                  regions.getQueueRegion(),
-                  regions.getTopicRegion(),
-                  regions.getTempQueueRegion(),
-                  regions.getTempTopicRegion())
-              .flatMap(region -> region.getDestinationMap().values().stream())
-              .anyMatch(destination -> destination.getMemoryUsage().isFull());
     }
 
     /** Returns a view of {@code client} that intercepts the destinations' replies. */

@@ -7,9 +7,10 @@ import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.TransactionBroker;
 import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 
-/** Looks up the broker's own object for a transaction. */
+/** Looks up the broker's own object for a transaction, and follows it. */
 public final class BrokerTransactions {
 
   /** The broker hides no branch from a context without a login. */
@@ -39,5 +40,32 @@ public final class BrokerTransactions {
     } catch (JMSException | XAException unknown) {
       return Optional.empty();
     }
+  }
+
+  /** Runs {@code action} if {@code transaction} commits. */
+  public static void afterCommit(Transaction transaction, Runnable action) {
+    transaction.addSynchronization(
+        new Synchronization() {
+          @Override
+          public void afterCommit() {
+            action.run();
+          }
+        });
+  }
+
+  /** Runs {@code action} when {@code transaction} has committed or rolled back. */
+  public static void atEnd(Transaction transaction, Runnable action) {
+    transaction.addSynchronization(
+        new Synchronization() {
+          @Override
+          public void afterCommit() {
+            action.run();
+          }
+
+          @Override
+          public void afterRollback() {
+            action.run();
+          }
+        });
   }
 }

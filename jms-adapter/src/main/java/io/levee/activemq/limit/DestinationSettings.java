@@ -8,6 +8,7 @@ import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.BaseDestination;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.virtual.CompositeDestination;
 import org.apache.activemq.broker.region.virtual.FilteredDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
@@ -19,6 +20,19 @@ import org.apache.activemq.usage.SystemUsage;
 public final class DestinationSettings {
 
   private DestinationSettings() {}
+
+  /** The broker's queues and topics, with the temporary ones. */
+  public static Stream<Destination> all(BrokerService broker) {
+    if (!(broker.getRegionBroker() instanceof RegionBroker regions)) {
+      return Stream.empty();
+    }
+    return Stream.of(
+            regions.getQueueRegion(),
+            regions.getTopicRegion(),
+            regions.getTempQueueRegion(),
+            regions.getTempTopicRegion())
+        .flatMap(region -> region.getDestinationMap().values().stream());
+  }
 
   public static Stream<VirtualTopic> virtualTopics(BrokerService broker) {
     return virtual(broker, VirtualTopic.class);

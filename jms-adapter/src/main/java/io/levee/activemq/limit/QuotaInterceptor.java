@@ -6,6 +6,7 @@ import io.levee.activemq.access.Request;
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.scheduler.JobBatch;
+import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.store.DestinationInfo;
 import io.levee.store.StoreException;
 import jakarta.jms.ResourceAllocationException;
@@ -173,7 +174,7 @@ final class QuotaInterceptor implements DestinationInterceptor {
         rule.perDestination()
             ? accounts.computeIfAbsent(name, _ -> new QuotaAccount(rule, name.getQualifiedName()))
             : accounts.get(rule.name());
-    io.levee.store.Destination storeDestination = inStore(name);
+    io.levee.store.Destination storeDestination = BrokerDestinations.toStored(name);
     return account.add(() -> storedBytes(storeDestination));
   }
 
@@ -183,14 +184,8 @@ final class QuotaInterceptor implements DestinationInterceptor {
         caps.computeIfAbsent(
             rule.perDestination() ? name : label,
             _ -> new QuotaCap(rule, label, wakeUps, dropped.get(rule.name())));
-    cap.members().add(inStore(name));
-    capped.put(inStore(name), cap);
-  }
-
-  private static io.levee.store.Destination inStore(ActiveMQDestination name) {
-    return name.isQueue()
-        ? io.levee.store.Destination.queue(name.getPhysicalName())
-        : io.levee.store.Destination.topic(name.getPhysicalName());
+    cap.members().add(BrokerDestinations.toStored(name));
+    capped.put(BrokerDestinations.toStored(name), cap);
   }
 
   /** Returns 0 if the store has failed, so that the send goes on and reports the failure. */
@@ -213,9 +208,12 @@ final class QuotaInterceptor implements DestinationInterceptor {
     accounts.remove(name);
     topics.remove(name);
     caps.remove(name);
-    QuotaCap cap = destination.getMessageStore() == null ? null : capped.remove(inStore(name));
+    QuotaCap cap =
+        destination.getMessageStore() == null
+            ? null
+            : capped.remove(BrokerDestinations.toStored(name));
     if (cap != null) {
-      cap.members().remove(inStore(name));
+      cap.members().remove(BrokerDestinations.toStored(name));
     }
     QuotaAccount.Member member = members.remove(name);
     if (member != null) {

@@ -14,11 +14,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.activemq.advisory.AdvisorySupport;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.BaseDestination;
-import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.usage.JobSchedulerUsage;
 import org.apache.activemq.usage.SystemUsage;
 import org.apache.activemq.usage.Usage;
@@ -162,15 +160,7 @@ public final class UsageWatch {
   }
 
   private List<BaseDestination> destinations() {
-    if (!(broker.getRegionBroker() instanceof RegionBroker regions)) {
-      return List.of();
-    }
-    return Stream.of(
-            regions.getQueueRegion(),
-            regions.getTopicRegion(),
-            regions.getTempQueueRegion(),
-            regions.getTempTopicRegion())
-        .flatMap(region -> region.getDestinationMap().values().stream())
+    return DestinationSettings.all(broker)
         .filter(each -> !AdvisorySupport.isAdvisoryTopic(each.getActiveMQDestination()))
         .flatMap(each -> DestinationSettings.base(each).stream())
         .toList();

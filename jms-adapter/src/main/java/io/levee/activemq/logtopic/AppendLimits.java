@@ -1,16 +1,14 @@
 package io.levee.activemq.logtopic;
 
 import io.levee.activemq.destination.StoreHandle;
-import io.levee.activemq.limit.TransactionLimits;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.topic.TopicMessage;
 import java.io.IOException;
-import java.util.function.LongSupplier;
 import org.apache.activemq.command.Message;
 
 /** The limits of one message in a log topic, which stores it whole instead of streaming it. */
-public final class AppendLimits {
+final class AppendLimits {
 
   /** Measured peak heap per message byte, with a margin. */
   private static final long HEAP_PER_APPENDED_BYTE = 5;
@@ -25,11 +23,9 @@ public final class AppendLimits {
   private static final long MOVE_OVERHEAD_BYTES = 64 << 10;
 
   private final StoreHandle handle;
-  private final LongSupplier brokerMemoryBytes;
 
-  public AppendLimits(StoreHandle handle, LongSupplier brokerMemoryBytes) {
+  AppendLimits(StoreHandle handle) {
     this.handle = handle;
-    this.brokerMemoryBytes = brokerMemoryBytes;
   }
 
   /** Refuses a message before it is copied for the first time. */
@@ -60,16 +56,7 @@ public final class AppendLimits {
   /** Running out of memory in the committer would stop the broker. */
   void requireHeap(long needed) {
     if (needed > ORDINARY_HEAP_BYTES) {
-      limits().requireHeap(1, needed);
+      handle.limits().requireHeap(1, needed);
     }
-  }
-
-  /** Without a batch limit: the store checks that against the actual size. */
-  private TransactionLimits limits() {
-    return new TransactionLimits(
-        handle.options().maxBodyBytes(),
-        Long.MAX_VALUE,
-        handle.limits().replicated(),
-        brokerMemoryBytes);
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.activemq.logtopic;
 
+import io.levee.activemq.limit.BrokerTransactions;
 import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import org.apache.activemq.broker.region.TopicRegion;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.Message;
-import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 import org.apache.activemq.usage.StoreUsage;
 import org.apache.activemq.usage.SystemUsage;
@@ -63,13 +63,7 @@ final class LoggedCustomTopic extends DestinationFilter {
       transaction.setRollbackOnly(e); // an asynchronous producer would commit without the message
       throw e;
     }
-    transaction.addSynchronization(
-        new Synchronization() {
-          @Override
-          public void afterCommit() {
-            replays.wake();
-          }
-        });
+    BrokerTransactions.afterCommit(transaction, replays::wake);
   }
 
   /** Anticipates the topic's refusal, which would come after the append. */

@@ -57,8 +57,8 @@ public final class StoredTopicLog {
   private final StagedAppends staged;
   private final LogPolicies policies;
 
-  public StoredTopicLog(StoreHandle handle, LogPolicies policies, AppendLimits limits) {
-    this.limits = limits;
+  public StoredTopicLog(StoreHandle handle, LogPolicies policies) {
+    this.limits = new AppendLimits(handle);
     this.handle = handle;
     this.staged = new StagedAppends(handle, limits);
     this.policies = policies;

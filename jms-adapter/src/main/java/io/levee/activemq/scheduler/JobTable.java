@@ -187,13 +187,7 @@ public final class JobTable {
 
   /** The job of that id as it is now. */
   public synchronized Optional<StoredJob> find(String id) throws IOException {
-    for (JobKey key : keys(id)) {
-      Optional<DueJob> found = get(key);
-      if (found.isPresent()) {
-        return found.map(DueJob::job);
-      }
-    }
-    return Optional.empty();
+    return findAll(id).stream().findFirst().map(DueJob::job);
   }
 
   /** All jobs of that id. */

@@ -4,14 +4,11 @@ import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.JobPayload;
 import io.levee.activemq.schema.StoredJob;
 import io.levee.store.CommitDurability;
-import io.levee.store.StoreTransaction;
 import jakarta.jms.MessageFormatException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.activemq.broker.scheduler.Job;
@@ -179,10 +176,6 @@ final class StoredJobScheduler implements JobScheduler {
   @Override
   public void remove(String id) throws IOException {
     table.remove(List.of(id), unlabelled -> {});
-  }
-
-  Set<String> remove(List<String> ids, Consumer<StoreTransaction> label) throws IOException {
-    return table.remove(ids, label);
   }
 
   @Override

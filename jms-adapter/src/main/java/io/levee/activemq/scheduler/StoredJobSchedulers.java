@@ -135,7 +135,7 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
   /** Removes the jobs with these ids durably, and returns the ids that had any. */
   public Set<String> removeJobs(
       String scheduler, List<String> ids, Consumer<StoreTransaction> label) throws IOException {
-    return getJobScheduler(scheduler).remove(ids, label);
+    return getJobScheduler(scheduler).table().remove(ids, label);
   }
 
   /** Removes a scheduler with all its jobs, durably. */

@@ -1,10 +1,14 @@
 package io.levee.activemq.schema;
 
+import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
 
 /**
- * The options with which a broker declares its destinations. The store keeps expired messages,
- * because the broker expires them itself.
+ * The names and options with which a broker declares its destinations. The store keeps expired
+ * messages, because the broker expires them itself.
  */
 public final class BrokerDestinations {
 
@@ -16,4 +20,15 @@ public final class BrokerDestinations {
       DestinationOptions.DEFAULT.keepingExpired();
 
   private BrokerDestinations() {}
+
+  public static Destination toStored(ActiveMQDestination destination) {
+    String name = destination.getPhysicalName();
+    return destination.isTopic() ? Destination.topic(name) : Destination.queue(name);
+  }
+
+  public static ActiveMQDestination toJms(Destination stored) {
+    return stored.kind() == Destination.Kind.TOPIC
+        ? new ActiveMQTopic(stored.name())
+        : new ActiveMQQueue(stored.name());
+  }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.activemq.access.StoreAccess;
 import io.levee.store.Bytes;
-import io.levee.store.Destination;
 import io.levee.store.MessageIdentity;
 import io.levee.store.StoredMessage;
 import io.levee.store.SubscriptionInfo;
@@ -304,14 +303,11 @@ public final class MessageCopies {
   }
 
   private List<Bytes> subscriptions(ActiveMQDestination topic) throws IOException {
-    return store.call(open -> open.subscriptions().list(stored(topic))).stream()
+    return store
+        .call(open -> open.subscriptions().list(BrokerDestinations.toStored(topic)))
+        .stream()
         .map(SubscriptionInfo::name)
         .toList();
-  }
-
-  private static Destination stored(ActiveMQDestination destination) {
-    String name = destination.getPhysicalName();
-    return destination.isTopic() ? Destination.topic(name) : Destination.queue(name);
   }
 
   private static void leave(Message message, Origin source, Kind kind) throws IOException {
@@ -352,7 +348,7 @@ public final class MessageCopies {
     MessageIdentity identity = JmsMessages.identity(id);
     Optional<StoredMessage> stored =
         store.call(open ->
-            open.find(stored(target))
+            open.find(BrokerDestinations.toStored(target))
                 .flatMap(info -> open.locate(info.destination(), identity))
                 .flatMap(open::read));
     Optional<Message> held =
@@ -367,7 +363,7 @@ public final class MessageCopies {
     if (known == null) {
       known =
           store
-              .call(open -> open.find(stored(target)))
+              .call(open -> open.find(BrokerDestinations.toStored(target)))
               .filter(info -> info.messageCount() > 0)
               .isPresent();
       occupied.put(target, known);

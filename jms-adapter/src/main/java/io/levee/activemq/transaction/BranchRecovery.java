@@ -4,6 +4,7 @@ import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.host.BranchOwners;
 import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.BrokerXid;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.PartIndex;
@@ -23,10 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
-import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
@@ -167,7 +165,7 @@ public final class BranchRecovery {
   /** Returns a stub without content: the broker only needs to know which destination to wake. */
   private static Message addition(BranchOperation operation, XATransactionId xid) {
     Message message = new ActiveMQMessage();
-    message.setDestination(destination(operation.destination().orElseThrow()));
+    message.setDestination(BrokerDestinations.toJms(operation.destination().orElseThrow()));
     message.setTransactionId(xid);
     message.setPersistent(true);
     return message;
@@ -176,7 +174,7 @@ public final class BranchRecovery {
   private MessageAck ack(BranchOperation operation, XATransactionId xid) throws IOException {
     MessageAck ack = new MessageAck();
     ack.setAckType(MessageAck.STANDARD_ACK_TYPE);
-    ack.setDestination(destination(operation.destination().orElseThrow()));
+    ack.setDestination(BrokerDestinations.toJms(operation.destination().orElseThrow()));
     ack.setTransactionId(xid);
     ack.setMessageCount(1);
     ConsumerId consumer = new ConsumerId();
@@ -190,11 +188,5 @@ public final class BranchRecovery {
       LOG.debug("The branch holds a damaged message, and can end without its id", e);
     }
     return ack;
-  }
-
-  private static ActiveMQDestination destination(Destination storeDestination) {
-    return storeDestination.kind() == Destination.Kind.TOPIC
-        ? new ActiveMQTopic(storeDestination.name())
-        : new ActiveMQQueue(storeDestination.name());
   }
 }

@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.Request;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
@@ -77,9 +78,7 @@ public final class InDoubtRemovalGuard {
       removal.run();
       return;
     }
-    String name = destination.getPhysicalName();
-    Destination storeDestination =
-        destination.isQueue() ? Destination.queue(name) : Destination.topic(name);
+    Destination storeDestination = BrokerDestinations.toStored(destination);
     whenNotNeeded(
         storeDestination,
         () ->

@@ -12,7 +12,6 @@ import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
-import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 
 /**
@@ -52,7 +51,7 @@ public final class OverlappingAcks {
     }
     if (branch.size() > before) { // else the broker ignored the range
       claims.put(id, ack);
-      branch.addSynchronization(new Release(ack));
+      BrokerTransactions.atEnd(branch, () -> claims.remove(id, ack));
     }
   }
 
@@ -81,24 +80,5 @@ public final class OverlappingAcks {
     return PrivateMembers.dispatched(subscription).stream()
         .map(MessageReference::getMessageId)
         .toList();
-  }
-
-  /** Forgets a range when its branch is decided. */
-  private final class Release extends Synchronization {
-    private final MessageAck ack;
-
-    Release(MessageAck ack) {
-      this.ack = ack;
-    }
-
-    @Override
-    public void afterCommit() {
-      claims.remove(ack.getConsumerId(), ack);
-    }
-
-    @Override
-    public void afterRollback() {
-      claims.remove(ack.getConsumerId(), ack);
-    }
   }
 }

@@ -17,7 +17,6 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.TransactionId;
-import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 
 /**
@@ -57,7 +56,7 @@ public final class ScheduledSends {
       ConnectionContext context = new ConnectionContext();
       for (TransactionId id : broker.getPreparedTransactions(context)) {
         BrokerTransactions.find(broker, context, id)
-            .ifPresent(branch -> atEnd(branch, schedulers.branchRecovered()));
+            .ifPresent(branch -> BrokerTransactions.atEnd(branch, schedulers.branchRecovered()));
       }
     }
   }
@@ -115,7 +114,7 @@ public final class ScheduledSends {
     untransacted.setConnectionContext(new UntransactedContext(context));
     List<NewJob> jobs = JobBatch.collect(() -> next.send(untransacted, message));
     // By these the broker counts maxUncommittedCount, and knows that a branch is not read-only.
-    jobs.forEach(job -> atEnd(transaction, job::announce));
+    jobs.forEach(job -> BrokerTransactions.atEnd(transaction, job::announce));
     add(transaction.getTransactionId(), jobs);
   }
 
@@ -123,21 +122,6 @@ public final class ScheduledSends {
     if (!jobs.isEmpty()) { // a request to the scheduler's management topic has none
       store.transactions().perform(id, CommitDurability.SYNC, tx -> tx.schedule(jobs));
     }
-  }
-
-  private static void atEnd(Transaction transaction, Runnable action) {
-    transaction.addSynchronization(
-        new Synchronization() {
-          @Override
-          public void afterCommit() {
-            action.run();
-          }
-
-          @Override
-          public void afterRollback() {
-            action.run();
-          }
-        });
   }
 
   /** A commit can fail after its write, and older brokers then skip the remaining callbacks. */

@@ -9,7 +9,6 @@ import io.levee.dtx.XaErrors;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;
-import io.levee.store.Page;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import java.io.IOException;
@@ -40,8 +39,6 @@ import org.apache.activemq.transaction.XATransaction;
  * decision.
  */
 public final class XaOutcomes {
-
-  private static final int PAGE = 1_000;
 
   private final Broker broker;
   private final BranchAccess branches;
@@ -257,19 +254,12 @@ public final class XaOutcomes {
   public TransactionId[] withHeuristic(ConnectionContext context, TransactionId[] prepared)
       throws Exception {
     List<TransactionId> all = new ArrayList<>(Arrays.asList(prepared));
-    Page<BranchInfo> page = new Page<>(List.of(), true);
-    long after = 0;
-    while (page.more()) {
-      long from = after;
-      page = branches.call(store -> store.dtx().list(from, PAGE));
-      for (BranchInfo branch : page.items()) {
-        after = branch.number();
-        if (branch.state() != State.PREPARED
-            && !BranchParts.isPart(branch.id())
-            && !branches.prepared().isUnlisted(branch.id())
-            && !isForeign(context, BrokerXid.xid(branch.id()))) {
-          all.add(BrokerXid.xid(branch.id()));
-        }
+    for (BranchInfo branch : branches.call(BranchParts::branches)) {
+      if (branch.state() != State.PREPARED
+          && !BranchParts.isPart(branch.id())
+          && !branches.prepared().isUnlisted(branch.id())
+          && !isForeign(context, BrokerXid.xid(branch.id()))) {
+        all.add(BrokerXid.xid(branch.id()));
       }
     }
     return all.toArray(TransactionId[]::new);

@@ -33,7 +33,7 @@ final class ReplayCursorTest extends AdapterCase {
   void openLog() throws IOException {
     StoreHandle handle = AdapterInternals.handle(started.adapter());
     handle.gate().run(store -> store.topics().create("topic://news", TopicOptions.KEEP_ALL));
-    log = new StoredTopicLog(handle, null, null);
+    log = new StoredTopicLog(handle, null);
     append(7);
   }
 
