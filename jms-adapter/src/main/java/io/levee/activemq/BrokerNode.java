@@ -35,7 +35,8 @@ final class BrokerNode implements LeaderFence.Leader {
       if (broker != null && broker.isUseJmx() && !broker.isStopping()) {
         mbean =
             AdapterMBean.registerReplication(
-                broker, new ReplicationView(started::status, started::scrubber));
+                broker,
+                new ReplicationView(started.replica()::status, started.replica()::scrubber));
       }
     } catch (Exception e) {
       started.cancelWait();
@@ -67,12 +68,12 @@ final class BrokerNode implements LeaderFence.Leader {
   }
 
   Optional<ReplicaStatus> status() {
-    return Optional.ofNullable(locker).map(LeaderLocker::status);
+    return Optional.ofNullable(locker).map(current -> current.replica().status());
   }
 
   OptionalLong leaderCommitIndex() {
     LeaderLocker current = locker;
-    return current == null ? OptionalLong.empty() : current.leaderCommitIndex();
+    return current == null ? OptionalLong.empty() : current.replica().leaderCommitIndex();
   }
 
   void cancelWait() {

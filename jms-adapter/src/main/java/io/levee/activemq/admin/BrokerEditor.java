@@ -8,7 +8,6 @@ import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.destination.TopicStoreAdapter;
-import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.leveldb.AdapterHooks;
@@ -76,7 +75,6 @@ public final class BrokerEditor implements Editor {
     if (!service.isStarted() || service.isStopping()) {
       throw new IOException("The broker is starting or stopping. Try again later.");
     }
-    CursorMembers.requireAll();
     try {
       for (List<Edit> group :
           edits.stream()

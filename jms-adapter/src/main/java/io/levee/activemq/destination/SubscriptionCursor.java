@@ -7,6 +7,7 @@ import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
@@ -33,7 +34,9 @@ final class SubscriptionCursor {
   }
 
   private final boolean byPriority;
-  private final LaneCursor pagedIn = new LaneCursor(PriorityBand.SERVED.length);
+
+  /** The last sequence of each band. A page holds its monitor, so that a reset waits for it. */
+  private final long[] pagedIn = new long[PriorityBand.SERVED.length];
 
   private final ReadPause pause = new ReadPause();
   private long damagedSequence; // while paused
@@ -58,7 +61,7 @@ final class SubscriptionCursor {
           end = damagedSequence;
           continue;
         }
-        LaneScan scan = pending.after(pagedIn.after(band.lane()));
+        LaneScan scan = pending.after(pagedIn[band.lane()]);
         try {
           // Without space a page ends at its first message, so read only as far as that may be.
           for (int read = 1;
@@ -70,7 +73,7 @@ final class SubscriptionCursor {
             }
             boolean taken = isInBand(band, stored) && delivery.handOut(stored, listener);
             left = taken ? left - 1 : left;
-            pagedIn.advance(band.lane(), stored.position().sequence());
+            pagedIn[band.lane()] = stored.position().sequence();
             // Checked after the delivery: the broker might not ask again after an empty page.
             if (taken && !hasSpace.getAsBoolean()) {
               return;
@@ -90,7 +93,7 @@ final class SubscriptionCursor {
   }
 
   private Object place(PriorityBand band) {
-    return List.of(band, pagedIn.after(band.lane()));
+    return List.of(band, pagedIn[band.lane()]);
   }
 
   private static void wake(DurableTopicSubscription subscription) {
@@ -104,12 +107,14 @@ final class SubscriptionCursor {
   /** Whether the message with {@code sequence} may have been paged in. */
   boolean hasPassed(long sequence) {
     synchronized (pagedIn) {
-      return bands().stream().anyMatch(band -> pagedIn.after(band.lane()) >= sequence);
+      return bands().stream().anyMatch(band -> pagedIn[band.lane()] >= sequence);
     }
   }
 
   void reset() {
-    pagedIn.reset();
+    synchronized (pagedIn) {
+      Arrays.fill(pagedIn, 0);
+    }
     pause.forget();
   }
 

@@ -44,7 +44,7 @@ public final class CursorMembers {
   private CursorMembers() {}
 
   /** Throws unless the ActiveMQ on the class path has every member. */
-  public static void requireAll() throws IOException {
+  static void requireAll() throws IOException {
     LOOKUP.requireAll();
   }
 

@@ -36,7 +36,11 @@ public final class QuotaCallers {
    * a job that fails, unless the job is in our store.
    */
   public static boolean isExempt() {
-    return isCalledBy(EXEMPT);
+    return StackWalker.getInstance()
+        .walk(frames ->
+            frames
+                .map(frame -> frame.getClassName() + "." + frame.getMethodName())
+                .anyMatch(EXEMPT::contains));
   }
 
   /** A frame matches by its name, so a method with any parameters will do. */
@@ -45,13 +49,5 @@ public final class QuotaCallers {
       LOOKUP.method(owner, name); // records it as missing
     }
     return owner.getName() + "." + name;
-  }
-
-  private static boolean isCalledBy(Set<String> methods) {
-    return StackWalker.getInstance()
-        .walk(frames ->
-            frames
-                .map(frame -> frame.getClassName() + "." + frame.getMethodName())
-                .anyMatch(methods::contains));
   }
 }

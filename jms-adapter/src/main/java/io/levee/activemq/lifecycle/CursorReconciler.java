@@ -47,12 +47,6 @@ final class CursorReconciler {
 
   /** {@code broker} may be null. */
   CursorReconciler(BrokerService broker) {
-    try {
-      CursorMembers.requireAll();
-    } catch (IOException e) {
-      LOG.error("Cannot update the cursors. Restart the broker once the store works again.", e);
-      return;
-    }
     if (broker != null && broker.getRegionBroker() != null) {
       broker.getRegionBroker().getDestinationMap().values().forEach(this::add);
     }

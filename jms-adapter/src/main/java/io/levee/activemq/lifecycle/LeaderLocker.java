@@ -4,13 +4,11 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.cluster.Leadership;
+import io.levee.leveldb.cluster.Replica;
 import io.levee.store.MessageStore;
-import io.levee.store.Scrubber;
-import io.levee.store.cluster.ReplicaStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.apache.activemq.broker.AbstractLocker;
 import org.apache.activemq.broker.BrokerService;
@@ -182,16 +180,9 @@ public final class LeaderLocker extends AbstractLocker {
     }
   }
 
-  public ReplicaStatus status() {
-    return node.status();
-  }
-
-  public OptionalLong leaderCommitIndex() {
-    return node.leaderCommitIndex();
-  }
-
-  public Optional<Scrubber> scrubber() {
-    return node.scrubber();
+  /** The node, for reading its state. Only this locker may close it. */
+  public Replica replica() {
+    return node.replica();
   }
 
   /** Closes the node of a standby, which makes {@link #start} throw. A leader is not affected. */

@@ -3,15 +3,12 @@ package io.levee.activemq.lifecycle;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.leveldb.cluster.Leadership;
 import io.levee.leveldb.cluster.Replica;
-import io.levee.store.Scrubber;
 import io.levee.store.StoreException;
-import io.levee.store.cluster.ReplicaStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -129,16 +126,8 @@ final class SharedNode {
     replica.close();
   }
 
-  ReplicaStatus status() {
-    return replica.status();
-  }
-
-  OptionalLong leaderCommitIndex() {
-    return replica.leaderCommitIndex();
-  }
-
-  Optional<Scrubber> scrubber() {
-    return replica.scrubber();
+  Replica replica() {
+    return replica;
   }
 
   private static String name(NodeSettings settings) {

@@ -13,7 +13,6 @@ import io.levee.store.StoreException.Code;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -26,12 +25,15 @@ import org.slf4j.LoggerFactory;
 final class StoreOpening {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   static final long ASK_AGAIN_MILLIS = 500;
   static final String STOPPED_WAITING = "The broker was stopped while waiting for the store in ";
 
   private final Path storeDirectory;
   private final StoreOptions options;
   private boolean repaired;
+  private long loggedAtNanos;
 
   StoreOpening(Path storeDirectory, StoreOptions options) {
     this.storeDirectory = storeDirectory;
@@ -40,13 +42,7 @@ final class StoreOpening {
 
   /** Opens the store, and makes one if there is none; or says why not. */
   MessageStore open() throws IOException {
-    StartupRepair repair = new StartupRepair(storeDirectory, options);
-    // StartDecision has decided that a missing store may be created.
-    MessageStore store =
-        open((directory, with) ->
-            repair.open(() -> LevelDbMessageStore.open(directory, with.withCreateIfMissing(true))));
-    repaired = repair.hasRepaired();
-    return store;
+    return open(this::openOrRepair);
   }
 
   /** Whether the store had to be repaired to open. */
@@ -56,13 +52,12 @@ final class StoreOpening {
 
   /** Opens a store that was there: where its disk is gone, none may be made in its place. */
   LevelDbMessageStore openAgain() throws IOException {
-    return open(LevelDbMessageStore::openExisting);
+    return open(() -> LevelDbMessageStore.openExisting(storeDirectory, options));
   }
 
-  private LevelDbMessageStore open(BiFunction<Path, StoreOptions, LevelDbMessageStore> how)
-      throws IOException {
+  private LevelDbMessageStore open(Supplier<LevelDbMessageStore> how) throws IOException {
     try {
-      LevelDbMessageStore store = how.apply(storeDirectory, options);
+      LevelDbMessageStore store = how.get();
       AdapterHooks.makeWritesUninterruptible(
           store); // the broker treats any exception as "not stored"
       return store;
@@ -98,80 +93,64 @@ final class StoreOpening {
    * set. Damage that is only in the commit log is left to the operator, who may still have the
    * file.
    */
-  private static final class StartupRepair {
-
-    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    private final Path storeDirectory;
-    private final StoreOptions options;
-    private final InPlaceRepair repair;
-    private boolean repaired;
-    private long loggedAtNanos = System.nanoTime();
-
-    StartupRepair(Path storeDirectory, StoreOptions options) {
-      this.storeDirectory = storeDirectory;
-      this.options = options;
-      this.repair = new InPlaceRepair(storeDirectory);
-    }
-
-    LevelDbMessageStore open(Supplier<LevelDbMessageStore> opening) {
-      repair.finishInterrupted().ifPresent(this::installed);
-      try {
-        return opening.get();
-      } catch (StoreException damage) {
-        if (damage.code() != Code.CORRUPT || !options.skipDamagedMessages() || !repair(damage)) {
-          throw damage;
-        }
+  private LevelDbMessageStore openOrRepair() {
+    // StartDecision has decided that a missing store may be created.
+    StoreOptions creating = options.withCreateIfMissing(true);
+    InPlaceRepair repair = new InPlaceRepair(storeDirectory);
+    loggedAtNanos = System.nanoTime();
+    repair.finishInterrupted().ifPresent(this::installed);
+    try {
+      return LevelDbMessageStore.open(storeDirectory, creating);
+    } catch (StoreException damage) {
+      if (damage.code() != Code.CORRUPT
+          || !options.skipDamagedMessages()
+          || !repair(repair, damage)) {
+        throw damage;
       }
-      return opening.get();
     }
+    return LevelDbMessageStore.open(storeDirectory, creating);
+  }
 
-    /** Returns false if the damage is of another kind. */
-    private boolean repair(StoreException damage) {
-      try {
-        if (!repair.isIndexDamaged()) {
-          return false;
-        }
-        LOG.warn(
-            "Repairing the store in {}, because skipDamagedMessages is set. It cannot be opened: {}",
-            storeDirectory,
-            damage.getMessage());
-        RepairReport report =
-            repair.writeCopy(options.withoutArchive(), new JmsNameResolver(), this::logProgress);
-        // Logged first: a start that only finishes the swap no longer has the report.
-        report.lines().forEach(line -> LOG.warn("Repair: {}", line));
-        installed(repair.install());
-        return true;
-      } catch (StoreException failure) {
-        if (failure.code() == Code.DIRECTORY_LOCKED) {
-          throw failure; // the broker waits and tries again
-        }
-        LOG.error("Cannot repair the store in {}: {}", storeDirectory, failure.getMessage());
-        damage.addSuppressed(failure);
+  /** Returns false if the damage is of another kind. */
+  private boolean repair(InPlaceRepair repair, StoreException damage) {
+    try {
+      if (!repair.isIndexDamaged()) {
         return false;
       }
-    }
-
-    private void logProgress(String phase, long done, long total) {
-      long now = System.nanoTime();
-      if (now - loggedAtNanos >= PROGRESS_NANOS) {
-        loggedAtNanos = now;
-        LOG.info("Repair: {}{}", phase, total > 0 ? ", " + 100 * done / total + " %" : "");
-      }
-    }
-
-    /** Whether a repaired copy has replaced the store. */
-    boolean hasRepaired() {
-      return repaired;
-    }
-
-    private void installed(Path originals) {
-      repaired = true;
       LOG.warn(
-          "Repaired the store in {}. Its original files are in {}; delete that directory when you no"
-              + " longer need them.",
+          "Repairing the store in {}, because skipDamagedMessages is set. It cannot be opened: {}",
           storeDirectory,
-          originals);
+          damage.getMessage());
+      RepairReport report =
+          repair.writeCopy(options.withoutArchive(), new JmsNameResolver(), this::logProgress);
+      // Logged first: a start that only finishes the swap no longer has the report.
+      report.lines().forEach(line -> LOG.warn("Repair: {}", line));
+      installed(repair.install());
+      return true;
+    } catch (StoreException failure) {
+      if (failure.code() == Code.DIRECTORY_LOCKED) {
+        throw failure; // the broker waits and tries again
+      }
+      LOG.error("Cannot repair the store in {}: {}", storeDirectory, failure.getMessage());
+      damage.addSuppressed(failure);
+      return false;
     }
+  }
+
+  private void logProgress(String phase, long done, long total) {
+    long now = System.nanoTime();
+    if (now - loggedAtNanos >= PROGRESS_NANOS) {
+      loggedAtNanos = now;
+      LOG.info("Repair: {}{}", phase, total > 0 ? ", " + 100 * done / total + " %" : "");
+    }
+  }
+
+  private void installed(Path originals) {
+    repaired = true;
+    LOG.warn(
+        "Repaired the store in {}. Its original files are in {}; delete that directory when you no"
+            + " longer need them.",
+        storeDirectory,
+        originals);
   }
 }

@@ -23,7 +23,7 @@ final class FormerLock implements AutoCloseable {
 
   private final AutoCloseable release;
 
-  private FormerLock(AutoCloseable release) {
+  FormerLock(AutoCloseable release) {
     this.release = release;
   }
 

@@ -26,8 +26,7 @@ final class JdbcSource implements FormerSource {
   private JdbcTables tables;
   private JdbcMarks marks;
   private String checksum; // a scan of both tables, so it is kept until the lock is taken
-  private JdbcLock rowLock;
-  private FormerLock otherLock;
+  private FormerLock lock;
 
   /** {@code broker} may be null. */
   JdbcSource(PersistenceAdapter adapter, BrokerService broker) {
@@ -119,17 +118,18 @@ final class JdbcSource implements FormerSource {
 
   @Override
   public void lock() throws Exception {
-    if (!adapter.isUseLock() || rowLock != null || otherLock != null) {
+    if (!adapter.isUseLock() || lock != null) {
       return;
     }
     adapter.getAdapter(); // adapts the lock statement to the database
     if (adapter.getLocker() instanceof AbstractJDBCLocker locker) {
       DataSource source = FormerStoreMembers.dataSource(locker).orElse(adapter.getLockDataSource());
       Statements statements = FormerStoreMembers.statements(locker).orElse(adapter.getStatements());
-      rowLock =
+      JdbcLock row =
           JdbcLock.take(new JdbcDatabase(source), statements, adapter.getLockKeepAlivePeriod());
+      lock = new FormerLock(row::release);
     } else {
-      otherLock = FormerLock.take(adapter);
+      lock = FormerLock.take(adapter);
     }
     checksum = null;
   }
@@ -155,13 +155,9 @@ final class JdbcSource implements FormerSource {
 
   @Override
   public void close() throws IOException {
-    if (rowLock != null) {
-      rowLock.release();
-      rowLock = null;
-    }
-    if (otherLock != null) {
-      otherLock.close();
-      otherLock = null;
+    if (lock != null) {
+      lock.close();
+      lock = null;
     }
   }
 

@@ -230,13 +230,7 @@ final class KahaDbReader implements FormerStore {
   }
 
   /** Takes every message of a store. */
-  private static final class CopyListener implements MessageRecoveryListener {
-
-    private final Taker taker;
-
-    CopyListener(Taker taker) {
-      this.taker = taker;
-    }
+  private record CopyListener(Taker taker) implements MessageRecoveryListener {
 
     @Override
     public boolean recoverMessage(Message message) throws Exception {
