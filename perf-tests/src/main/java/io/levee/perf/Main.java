@@ -22,6 +22,7 @@ import picocli.CommandLine.ParseResult;
       ArchiveScenario.class,
       Reclaim.class,
       DeepBacklog.class,
+      IsolationScenario.class,
       WorkQueueScenario.class,
       DelayedJobsScenario.class,
       FailoverScenario.class,

@@ -25,6 +25,8 @@ class ScenariosTest {
     "backup-pause --messages=100 --writers=1 --idle-seconds=0,"
         + " other_process_full_longest_commit own_process_incremental_longest_commit",
     "reclaim --messages=500 --depth=10 --keep-one-in=50 --within=0 --reopen, disk_at_the_end",
+    "isolation --browsed=500 --stalled=2 --depth=20 --stale=500 --seconds=1,"
+        + " stalled_rate_kept callers_without_reply browse_shown",
     "work-queue --messages=100 --backlog=2000 --rounds=1,"
         + " queue_workers_to_senders queue_deep_to_shallow",
     "delayed-jobs --heap=64m --delayed=2000 --retries=50 --messages=50 --rounds=1,"

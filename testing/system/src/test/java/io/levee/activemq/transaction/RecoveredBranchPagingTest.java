@@ -68,19 +68,19 @@ final class RecoveredBranchPagingTest extends XaBrokerCase {
   }
 
   @Test
-  void sendsThatWereCachedAfterTheCommitAreNotReadAgain() throws Exception {
+  void sendsAfterTheCommitFollowItsMessagesOnce() throws Exception {
     prepareSend(1, "branch");
     restart("0");
-    put("early"); // a queue with a cached message does not read the store at the commit
+    put("early");
     resource.commit(xid(1), false);
     put(MANY.toArray(String[]::new));
     putWithoutCache("later");
 
     try (Connection holder = started(uri())) {
-      hold(holder, 2);
+      hold(holder, 2); // "early" and "branch", in the order of their commits
 
-      List<String> rest = new ArrayList<>(MANY.subList(1, MANY.size()));
-      rest.addAll(List.of("branch", "later"));
+      List<String> rest = new ArrayList<>(MANY);
+      rest.add("later");
       assertThat(drain()).isEqualTo(rest);
       assertThat(deadLetters()).isZero();
     }
