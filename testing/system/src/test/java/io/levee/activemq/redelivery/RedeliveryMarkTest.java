@@ -369,8 +369,8 @@ final class RedeliveryMarkTest {
       broker = cluster.start().awaitLeader();
       send(QUEUE, 0, 200);
       for (int delivery = 1; delivery <= 2; delivery++) {
-        try (MessageConsumer leaving = open(null, QUEUE, 0)) {
-          nextMessage(leaving);
+        try (Connection leaving = connect(null, 0)) { // only this close waits for the broker
+          nextMessage(leaving.createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE));
         }
       }
       receiveMessages(open(null, QUEUE, 0), 50);
