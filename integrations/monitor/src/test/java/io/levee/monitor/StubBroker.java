@@ -1,11 +1,14 @@
 package io.levee.monitor;
 
 import io.levee.activemq.admin.MonitoredBroker;
+import io.levee.store.FlowControlReason;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreMetrics;
 import io.levee.store.cluster.ReplicaStatus;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** A broker without replication, whose phase the test sets. */
 class StubBroker implements MonitoredBroker {
@@ -61,5 +64,35 @@ class StubBroker implements MonitoredBroker {
   @Override
   public int maxDestinations() {
     return 10;
+  }
+
+  @Override
+  public Optional<String> brokerName() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Map<String, Long> quotaLimits() {
+    return Map.of();
+  }
+
+  @Override
+  public Map<String, Long> quotaUsage() {
+    return Map.of();
+  }
+
+  @Override
+  public Map<String, Long> quotaDrops() {
+    return Map.of();
+  }
+
+  @Override
+  public Optional<Set<String>> pausedDestinations() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<Set<FlowControlReason>> flowControlReasons() {
+    return Optional.empty();
   }
 }

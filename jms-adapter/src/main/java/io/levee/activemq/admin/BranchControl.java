@@ -42,17 +42,14 @@ public final class BranchControl {
 
   public TabularData list(long afterNumber, int limit) throws Exception {
     return OpenData.branches(
-        handle.call(store -> store.dtx().list(afterNumber, limit)).items(), partIndex());
-  }
-
-  private PartIndex partIndex() throws IOException {
-    return handle.call(PartIndex::new);
+        handle.call(store -> store.dtx().list(afterNumber, limit)).items(),
+        handle.call(PartIndex::new));
   }
 
   /** A line for the branch and one for each of its operations, then the same for its parts. */
   public List<String> show(String text) throws IOException {
     BranchInfo branch = require(text);
-    PartIndex index = partIndex();
+    PartIndex index = handle.call(PartIndex::new);
     List<BranchInfo> shown = new ArrayList<>(List.of(branch));
     shown.addAll(index.partsOf(branch.id()));
     List<String> lines = new ArrayList<>();

@@ -231,7 +231,6 @@ public final class BrokerEditor implements Editor {
             client.requireWaiting();
             disconnects.disconnect(editor.consumers(edits), first);
             editor.apply(edits);
-            return null;
           });
     } else {
       editor.apply(edits);

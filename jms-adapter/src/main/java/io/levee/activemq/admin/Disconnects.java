@@ -1,5 +1,6 @@
 package io.levee.activemq.admin;
 
+import io.levee.activemq.access.Request;
 import io.levee.activemq.failover.DeliveryAlias;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.BrokerTransactions;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -179,11 +179,11 @@ public final class Disconnects {
   }
 
   /** Runs {@code edit} while no client can resume {@code subscriptions}, which have no pause. */
-  void keepingOut(Set<SubscriptionKey> subscriptions, Callable<?> edit) throws Exception {
+  void keepingOut(Set<SubscriptionKey> subscriptions, Request edit) throws Exception {
     List<SubscriptionKey> keys = List.copyOf(subscriptions);
     keys.forEach(key -> keptOut.merge(key, 1, Integer::sum));
     try {
-      edit.call();
+      edit.run();
     } finally {
       keys.forEach(key -> keptOut.compute(key, (any, edits) -> edits == 1 ? null : edits - 1));
     }

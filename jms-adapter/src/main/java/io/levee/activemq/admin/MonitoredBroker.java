@@ -58,32 +58,20 @@ public interface MonitoredBroker {
   int maxDestinations();
 
   /** Empty without a broker. Never blocks. */
-  default Optional<String> brokerName() {
-    return Optional.empty();
-  }
+  Optional<String> brokerName();
 
   /** The limit of each store quota by its name, once the store has been opened. Never blocks. */
-  default Map<String, Long> quotaLimits() {
-    return Map.of();
-  }
+  Map<String, Long> quotaLimits();
 
   /** The highest use of each of those; empty while the store is closed. Reads no disk. */
-  default Map<String, Long> quotaUsage() {
-    return Map.of();
-  }
+  Map<String, Long> quotaUsage();
 
   /** How many messages each quota that drops has dropped. Never blocks. */
-  default Map<String, Long> quotaDrops() {
-    return Map.of();
-  }
+  Map<String, Long> quotaDrops();
 
   /** What damaged messages have paused; no set while the store is closed. Never blocks. */
-  default Optional<Set<String>> pausedDestinations() {
-    return Optional.empty();
-  }
+  Optional<Set<String>> pausedDestinations();
 
   /** Why producers are blocked; no set while the store is closed. Never blocks. */
-  default Optional<Set<FlowControlReason>> flowControlReasons() {
-    return Optional.empty();
-  }
+  Optional<Set<FlowControlReason>> flowControlReasons();
 }

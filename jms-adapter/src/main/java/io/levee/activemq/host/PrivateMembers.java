@@ -175,11 +175,7 @@ public final class PrivateMembers {
 
   /** Returns null if the connector is not bound. {@link TransportConnector#getServer} binds it. */
   public static TransportServer boundServer(TransportConnector connector) {
-    return AcceptHook.unwrap(server(connector));
-  }
-
-  static TransportServer server(TransportConnector connector) {
-    return (TransportServer) SERVER.get(connector);
+    return AcceptHook.unwrap((TransportServer) SERVER.get(connector));
   }
 
   static void replaceServer(

@@ -180,7 +180,7 @@ public final class FiredJob {
     }
     if (last && batch.isCommitting() && refusal == null && !delivery.waits()) {
       if (!removed) {
-        JobTable.delete(transaction, collection, key, id);
+        key.delete(transaction, collection, id);
         removed = true;
       }
       return;

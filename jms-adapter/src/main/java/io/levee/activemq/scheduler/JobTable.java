@@ -142,13 +142,7 @@ public final class JobTable {
   }
 
   void delete(StoreTransaction tx, JobKey key, String id) {
-    delete(tx, collection, key, id);
-  }
-
-  static void delete(StoreTransaction tx, String collection, JobKey key, String id) {
-    tx.delete(collection, key.job());
-    tx.delete(collection, key.byId(id));
-    tx.delete(collection, key.stored());
+    key.delete(tx, collection, id);
   }
 
   /** Jobs that are due from one time to another, both inclusive, in their order. */

@@ -63,9 +63,7 @@ public record JobEntry(
 
   /** Deletes a job with all its keys, while no broker runs. */
   public static void delete(Subject.Scheduled job, StoreTransaction transaction) {
-    JobKey key = new JobKey(job.dueAtMillis(), job.number());
-    for (Bytes each : List.of(key.job(), key.byId(job.id()), key.stored())) {
-      transaction.delete(BrokerCollections.jobsOf(job.scheduler()), each);
-    }
+    new JobKey(job.dueAtMillis(), job.number())
+        .delete(transaction, BrokerCollections.jobsOf(job.scheduler()), job.id());
   }
 }

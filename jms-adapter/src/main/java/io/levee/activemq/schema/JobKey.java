@@ -2,6 +2,7 @@ package io.levee.activemq.schema;
 
 import io.levee.store.Bytes;
 import io.levee.store.ItemRequest;
+import io.levee.store.StoreTransaction;
 import java.nio.ByteBuffer;
 
 /**
@@ -53,6 +54,13 @@ public record JobKey(long dueAtMillis, long number) {
   /** The key of where the job was stored so far. */
   public Bytes stored() {
     return Bytes.wrap(ByteBuffer.allocate(9).put((byte) 'S').putLong(number).array());
+  }
+
+  /** Deletes all keys of the job that has this key and {@code id}. */
+  public void delete(StoreTransaction transaction, String collection, String id) {
+    transaction.delete(collection, job());
+    transaction.delete(collection, byId(id));
+    transaction.delete(collection, stored());
   }
 
   /** The jobs that are due from one time to another, both inclusive. */
