@@ -75,7 +75,9 @@ public final class QueueFactory extends DestinationFactoryImpl {
                 ? new EditableQueue(service, name, own, all, looksAhead)
                 : new Queue(service, name, store, all, taskRunnerFactory));
       }
-      case ActiveMQTempQueue temporary when temporary.getConnectionId() != null ->
+      case ActiveMQTempQueue temporary when temporary.getConnectionId() == null ->
+          super.createDestination(context, name, all); // which newer versions refuse
+      case ActiveMQTempQueue _ ->
           initialized(
               new TempQueue(service, name, null, all, taskRunnerFactory) {
                 @Override

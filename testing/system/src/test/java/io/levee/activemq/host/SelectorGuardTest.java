@@ -19,6 +19,7 @@ import java.util.Enumeration;
 import java.util.List;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.region.DestinationInterceptor;
+import org.apache.activemq.broker.region.TempQueue;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
 import org.apache.activemq.broker.region.virtual.FilteredDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestination;
@@ -26,6 +27,7 @@ import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTempQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +77,20 @@ final class SelectorGuardTest extends FaultCase {
         .singleElement()
         .asString()
         .contains(EVEN, first, "the consumer ID:", to.toString());
+  }
+
+  /** Older versions of ActiveMQ create it, and newer ones refuse it. */
+  @Test
+  void aTemporaryQueueWithoutAConnectionIsLeftToActiveMq() throws Exception {
+    start();
+    ActiveMQTempQueue name = new ActiveMQTempQueue("replies");
+
+    try {
+      assertThat(broker.getBroker().addDestination(broker.getAdminConnectionContext(), name, true))
+          .isInstanceOf(TempQueue.class);
+    } catch (IllegalArgumentException e) {
+      assertThat(e).hasMessage("Temporary queue must have a connectionId");
+    }
   }
 
   @Test
