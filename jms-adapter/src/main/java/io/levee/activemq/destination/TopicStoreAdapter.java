@@ -161,9 +161,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
 
   @Override
   protected Message share(Message read, MessageRecoveryListener listener) {
-    if (memory.isAtMark(listener, memoryUsage())) {
-      session().memory().admit(read, memoryUsage()); // before another thread can count it
-    }
+    memory.admit(read, listener, memoryUsage()); // before another thread can count it
     return listener instanceof AbstractStoreCursor ? shared.share(read) : read;
   }
 

@@ -96,6 +96,19 @@ public final class TopicMemory {
         && budget.hasReached(MemoryBudget.MARK, topic, own.getMemoryUsageHighWaterMark());
   }
 
+  /**
+   * Call before {@code read} is counted. A large message can fill the broker from below the mark.
+   */
+  public void admit(Message read, MessageRecoveryListener cursor, MemoryUsage topic) {
+    if (isAtMark(cursor, topic)
+        || (topic != null
+            && cursor instanceof AbstractStoreCursor own
+            && own.getMemoryUsageHighWaterMark() <= MemoryBudget.MARK
+            && !budget.fits(read, topic.getParent()))) {
+      budget.admit(read, topic);
+    }
+  }
+
   /** Whether {@code subscription} may page at the mark. If not, it is made to try again. */
   public boolean hasRoom(DurableTopicSubscription subscription, MemoryUsage topic) {
     long held = UnloadedMessage.unloadSent(subscription);

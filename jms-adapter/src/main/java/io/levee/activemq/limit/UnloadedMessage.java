@@ -28,6 +28,7 @@ final class UnloadedMessage extends IndirectMessageReference {
     header.setPersistent(true);
     header.setPriority(message.getPriority());
     header.setExpiration(message.getExpiration());
+    header.setRedeliveryCounter(message.getRedeliveryCounter()); // the redelivery plug-in's retries
     super(header);
     this.subscription = subscription;
     size = message.getSize();

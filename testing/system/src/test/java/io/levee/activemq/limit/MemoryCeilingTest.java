@@ -202,7 +202,7 @@ final class MemoryCeilingTest extends MemoryCase {
   void subscribersShareAMessageOverTheLimit() throws Exception {
     startUncached();
     ActiveMQTopic topic = new ActiveMQTopic("events");
-    Session other = connect("other").createSession(Session.CLIENT_ACKNOWLEDGE);
+    Session other = connectLocally("other").createSession(Session.CLIENT_ACKNOWLEDGE);
     other.createDurableSubscriber(topic, "other").close();
     work(backlog(true, "events", 150));
     until(() -> received.size() == 1);
@@ -210,7 +210,13 @@ final class MemoryCeilingTest extends MemoryCase {
     MessageConsumer consumer = other.createDurableSubscriber(topic, "other");
 
     assertThat(consumer.receive(60_000)).isNotNull();
-    assertThat(memoryPercent()).isEqualTo(150);
+    var copies =
+        ((Topic) broker.getDestination(topic))
+            .getDurableTopicSubs().values().stream()
+                .map(each -> PrivateMembers.dispatched(each).getFirst().getMessage())
+                .toList();
+    assertThat(copies).hasSize(2).last().isSameAs(copies.getFirst());
+    assertThat(memoryPercent()).isZero(); // so it blocks no producer
   }
 
   @Test

@@ -21,12 +21,16 @@ import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.RedeliveryPolicy;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.region.policy.RedeliveryPolicyMap;
+import org.apache.activemq.broker.util.RedeliveryPlugin;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.transport.DefaultTransportListener;
+import org.apache.activemq.usage.MemoryUsage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -154,6 +158,83 @@ final class StalledSubscribersTest extends MemoryCase {
 
     assertDelivers(DEAD_LETTERS, 0, 95);
     assertNothingIsLeft();
+  }
+
+  @Test
+  void theRedeliveryPluginCountsTheRetriesOfAnUnloadedMessage() throws Exception {
+    RedeliveryPolicy once = new RedeliveryPolicy();
+    once.setMaximumRedeliveries(1);
+    RedeliveryPlugin plugin = new RedeliveryPlugin();
+    plugin.setRedeliveryPolicyMap(new RedeliveryPolicyMap());
+    plugin.getRedeliveryPolicyMap().setDefaultEntry(once);
+    broker.setPersistenceAdapter(adapter); // or the broker makes its own store for the jobs
+    broker.setSchedulerSupport(true);
+    broker.setPlugins(new BrokerPlugin[] {plugin});
+    startBroker();
+    once.setInitialRedeliveryDelay(1); // the start refuses less than a second
+    ActiveMQConnection connection = (ActiveMQConnection) connect("rejecting");
+    connection.getRedeliveryPolicy().setMaximumRedeliveries(0);
+    Session session = connection.createSession(Session.SESSION_TRANSACTED);
+    MessageConsumer consumer = session.createDurableSubscriber(HEALTHY, "s");
+    publishOne(0);
+    expect(consumer, 0, 1);
+    session.rollback();
+    expect(consumer, 0, 1);
+    unloadAll();
+
+    session.rollback();
+
+    assertDelivers(DEAD_LETTERS, 0, 1);
+  }
+
+  @Test
+  void anUnloadedMessageThatExpiresTwiceHasOneDeadLetter() throws Exception {
+    broker.setEnableMessageExpirationOnActiveDurableSubs(true);
+    startBroker();
+    MessageConsumer consumer =
+        connect("late").createSession().createDurableSubscriber(HEALTHY, "s");
+    publishOne(1_500);
+    unloadAll();
+    until(() -> broker.getDestination(HEALTHY).browse().length == 0); // a browse expires messages
+
+    assertThat(consumer.receiveNoWait()).isNull();
+
+    until(() -> subscription(HEALTHY).getDispatchedQueueSize() == 0);
+    assertDelivers(DEAD_LETTERS, 0, 1);
+    assertNothingIsLeft();
+  }
+
+  private void publishOne(long timeToLive) throws Exception {
+    send(HEALTHY, 0, timeToLive);
+    sender.commit();
+    until(() -> subscription(HEALTHY).getInFlightMessageSize() > 0);
+  }
+
+  private void unloadAll() throws Exception {
+    MemoryUsage topic = broker.getDestination(HEALTHY).getMemoryUsage();
+    occupy(MemoryBudget.SWEEP);
+    until(() -> topic.getUsage() == 0);
+    occupy(-MemoryBudget.SWEEP);
+  }
+
+  @Test
+  void aLargeMessageDoesNotLeapFromBelowTheMarkToTheLimit() throws Exception {
+    startBroker();
+    embedded("stalled").createSession().createDurableSubscriber(topics.getFirst(), "s");
+    publish(topics.getFirst(), 0, 65);
+    BytesMessage large = sender.createBytesMessage();
+    large.writeBytes(new byte[MEMORY_BYTES * 2 / 5]);
+    Session late = embedded("late").createSession();
+    late.createDurableSubscriber(topics.getLast(), "s").close();
+    sender.createProducer(topics.getLast()).send(large);
+    sender.commit();
+
+    MessageConsumer consumer = late.createDurableSubscriber(topics.getLast(), "s");
+
+    until(() -> subscription(topics.getLast()).getDispatchedQueueSize() == 1);
+    assertFlows();
+    assertThat(((BytesMessage) nextMessage(consumer)).getBodyLength())
+        .isEqualTo(MEMORY_BYTES * 2 / 5);
   }
 
   @ParameterizedTest
