@@ -125,7 +125,7 @@ final class IsolationScenario extends Scenario {
     metric("callers_longest_wait", waits.getLast(), "s");
     atMost(
         "callers_without_reply",
-        waits.stream().filter(each -> each.isInfinite()).count(),
+        (double) waits.stream().filter(each -> each.isInfinite()).count(),
         0,
         "callers");
     broker.removeQueues();

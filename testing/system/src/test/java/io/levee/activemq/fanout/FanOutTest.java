@@ -175,7 +175,9 @@ final class FanOutTest extends PowerCutCase {
     publish(session, VIRTUAL, 1);
 
     for (ActiveMQQueue queue : QUEUES) {
-      assertThat(unwrap(queue, Queue.class).singlePendingSend()).as("may use its cache").isTrue();
+      assertThat(unwrap(queue, Queue.class).getMessages().isCacheEnabled())
+          .as("may use its cache")
+          .isTrue();
     }
     assertThat(cutPower()).isEqualTo(inEachQueue(2));
   }
@@ -307,7 +309,9 @@ final class FanOutTest extends PowerCutCase {
     full.getMemoryUsage().setLimit(1 << 20);
     send.get(60, SECONDS);
     for (ActiveMQQueue queue : QUEUES) {
-      assertThat(unwrap(queue, Queue.class).singlePendingSend()).as("may use its cache").isTrue();
+      assertThat(unwrap(queue, Queue.class).getMessages().isCacheEnabled())
+          .as("may use its cache")
+          .isTrue();
     }
     assertThat(cutPower()).isEqualTo(inEachQueue(1));
   }
