@@ -19,10 +19,6 @@ public final class UnreadMessages {
 
   public static final int HIGHEST_PRIORITY = 9;
 
-  /** By lane. */
-  private static final int[] TOP = {HIGHEST_PRIORITY, 4, 3};
-
-  private static final int[] BOTTOM = {5, 4, 0};
   private static final int MAX_RETURNS = 2_000;
 
   /**
@@ -78,7 +74,7 @@ public final class UnreadMessages {
 
   /** Returns the lowest such sequence above {@code after}, or {@link Long#MAX_VALUE}. */
   public synchronized long next(int priority, boolean unsorted, long after) {
-    int top = TOP[PriorityBand.of(priority).lane()];
+    int top = PriorityBand.of(priority).highest;
     long own = byPriority[priority].next(after);
     return unsorted && top != priority ? Math.min(own, byPriority[top].next(after)) : own;
   }
@@ -89,10 +85,11 @@ public final class UnreadMessages {
   }
 
   public synchronized void add(Position position, int priority, boolean expires) {
-    int lane = position.lane();
+    PriorityBand band = PriorityBand.SERVED[position.lane()];
     long sequence = position.sequence();
     // It must not fall behind the later messages of its priority that are still unsorted.
-    int set = sequence <= unsortedUpTo ? TOP[lane] : Math.clamp(priority, BOTTOM[lane], TOP[lane]);
+    int set =
+        sequence <= unsortedUpTo ? band.highest : Math.clamp(priority, band.lowest, band.highest);
     if (!byPriority[set].add(sequence)) {
       return;
     }
@@ -111,7 +108,8 @@ public final class UnreadMessages {
   }
 
   public synchronized boolean contains(Position position) {
-    for (int set = BOTTOM[position.lane()]; set <= TOP[position.lane()]; set++) {
+    PriorityBand band = PriorityBand.SERVED[position.lane()];
+    for (int set = band.lowest; set <= band.highest; set++) {
       if (byPriority[set].next(position.sequence() - 1) == position.sequence()) {
         return true;
       }
@@ -121,7 +119,8 @@ public final class UnreadMessages {
 
   /** Returns false if the message is not unread. */
   public synchronized boolean remove(Position position) {
-    for (int set = BOTTOM[position.lane()]; set <= TOP[position.lane()]; set++) {
+    PriorityBand band = PriorityBand.SERVED[position.lane()];
+    for (int set = band.lowest; set <= band.highest; set++) {
       if (byPriority[set].remove(position.sequence())) {
         size = size - 1;
         noteIfEmpty(byPriority[set]);
@@ -138,7 +137,8 @@ public final class UnreadMessages {
 
   /** Forgets a range that a page lacks, unless a message has returned since that was read. */
   synchronized void forget(int lane, long from, long end, long returnsBeforeRead) {
-    for (int set = BOTTOM[lane]; set <= TOP[lane] && returns == returnsBeforeRead; set++) {
+    PriorityBand band = PriorityBand.SERVED[lane];
+    for (int set = band.lowest; set <= band.highest && returns == returnsBeforeRead; set++) {
       byPriority[set].removeAll(from, end);
       noteIfEmpty(byPriority[set]);
     }
@@ -165,8 +165,8 @@ public final class UnreadMessages {
   /** Adds the {@code count} messages that the store has since the last call, up to {@code last}. */
   synchronized void addUpTo(long last, int count) {
     if (last > unsortedUpTo) {
-      for (int set : TOP) {
-        byPriority[set].addAll(unsortedUpTo + 1, last + 1);
+      for (PriorityBand band : PriorityBand.SERVED) {
+        byPriority[band.highest].addAll(unsortedUpTo + 1, last + 1);
       }
       highest = Math.max(highest, last);
       unsortedUpTo = last;

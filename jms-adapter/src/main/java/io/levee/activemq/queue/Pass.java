@@ -5,7 +5,6 @@ import io.levee.activemq.destination.UnreadMessages;
 import io.levee.activemq.destination.UnreadScan;
 import io.levee.activemq.schema.DetachedContent;
 import io.levee.activemq.schema.DetachedContent.Layout;
-import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
@@ -169,7 +168,7 @@ final class Pass {
         return end < last ? List.of() : open;
       }
       reached = scan.current().position().sequence();
-      if (priority(scan.current()) == priority) {
+      if (PriorityBand.servedPriority(scan.current()) == priority) {
         examine(scan.current(), open);
       }
       if (dispatches >= READ_DISPATCHES
@@ -181,15 +180,6 @@ final class Pass {
       }
     }
     return List.of();
-  }
-
-  /** The middle lane also has the messages that were stored while priorities were off. */
-  private static int priority(StoredMessage stored) {
-    return switch (PriorityBand.SERVED[stored.position().lane()]) {
-      case HIGH -> Math.clamp(JmsMessages.priority(stored), 5, 9);
-      case DEFAULT -> 4;
-      case LOW -> Math.clamp(JmsMessages.priority(stored), 0, 3);
-    };
   }
 
   /** Removes from {@code open} the demands that must not read on. */

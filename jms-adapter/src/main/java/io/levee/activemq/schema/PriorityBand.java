@@ -1,5 +1,6 @@
 package io.levee.activemq.schema;
 
+import io.levee.store.StoredMessage;
 import jakarta.jms.Message;
 
 /**
@@ -7,17 +8,21 @@ import jakarta.jms.Message;
  * within a band.
  */
 public enum PriorityBand {
-  HIGH(0),
-  DEFAULT(1),
-  LOW(2);
+  HIGH(0, 5, 9),
+  DEFAULT(1, 4, 4),
+  LOW(2, 0, 3);
 
   /** The bands in dispatch order. */
   public static final PriorityBand[] SERVED = values();
 
+  public final int lowest;
+  public final int highest;
   private final int lane;
 
-  PriorityBand(int lane) {
+  PriorityBand(int lane, int lowest, int highest) {
     this.lane = lane;
+    this.lowest = lowest;
+    this.highest = highest;
   }
 
   public static PriorityBand of(int priority) {
@@ -25,6 +30,12 @@ public enum PriorityBand {
       return DEFAULT;
     }
     return priority > Message.DEFAULT_PRIORITY ? HIGH : LOW;
+  }
+
+  /** The middle lane also has the messages that were stored while priorities were off. */
+  public static int servedPriority(StoredMessage stored) {
+    PriorityBand band = SERVED[stored.position().lane()];
+    return Math.clamp(JmsMessages.priority(stored), band.lowest, band.highest);
   }
 
   /** Returns the queue lane that stores this band. */
