@@ -191,7 +191,8 @@ final class JmxOperationsTest extends FaultCase {
               new ActiveMQQueue(QUEUE.getQueueName() + "?consumer.prefetchSize=50"));
       await().until(() -> queue.getInFlightCount() == 50);
     });
-    await().until(() -> queue.getConsumerCount() == 0);
+    // The queue's counter falls before it has taken the messages back.
+    await().until(() -> broker.getDestination(QUEUE).getConsumers().isEmpty());
 
     failToMove(queue, 2, 30, 52);
 
