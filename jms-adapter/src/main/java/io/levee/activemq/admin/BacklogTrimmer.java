@@ -11,22 +11,26 @@ import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.limit.QuotaCap;
 import io.levee.activemq.limit.QuotaCap.Size;
-import io.levee.activemq.limit.QuotaRule;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
+import io.levee.store.MessageIdentity;
+import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import io.levee.store.SubscriptionInfo;
 import io.levee.store.worker.OomSafeLoop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.broker.BrokerService;
@@ -47,11 +51,14 @@ public final class BacklogTrimmer {
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
   private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** How long a new message may take to reach a consumer that has room for it. */
   private static final long DISPATCH_MILLIS = 500;
 
   private record Head(CappedBacklog backlog, LaneScan scan, StoredMessage message) {}
+
+  private record Kept(Position position, MessageIdentity id, Size size) {}
 
   private final BrokerService broker;
   private final StoreHandle handle;
@@ -60,6 +67,11 @@ public final class BacklogTrimmer {
 
   /** By their stored names, as of this round. A topic may not know those that are offline. */
   private final Map<Bytes, DurableTopicSubscription> subscriptions = new HashMap<>();
+
+  /** The oldest messages of each backlog, which have been read and not dropped, in that order. */
+  private final Map<CappedBacklog, List<Kept>> kept = new HashMap<>();
+
+  private long keptSinceNanos = System.nanoTime();
 
   private BacklogTrimmer(BrokerService broker, StoreHandle handle) throws IOException {
     this.broker = broker;
@@ -80,6 +92,10 @@ public final class BacklogTrimmer {
       while (handle.current().filter(stores::equals).isPresent()) {
         long begin = System.nanoTime();
         boolean more = false;
+        if (begin - keptSinceNanos > KEPT_NANOS) { // which also forgets the removed backlogs
+          kept.clear();
+          keptSinceNanos = begin;
+        }
         subscriptions.clear();
         if (broker.isStarted() && broker.getRegionBroker() instanceof RegionBroker regions) {
           ((TopicRegion) regions.getTopicRegion())
@@ -150,16 +166,15 @@ public final class BacklogTrimmer {
       var region = BrokerEditor.region(broker.getBroker(), member);
       var store = stores.find(member).orElse(null);
       if (region instanceof Queue queue && store instanceof QueueStoreAdapter own) {
-        groups.computeIfAbsent(Bytes.EMPTY, _ -> new ArrayList<>()).add(new OfQueue(queue, own));
-        handle
-            .call(open -> open.find(member))
-            .map(all -> new Size(all.messageCount(), all.messageBytes()))
-            .ifPresent(size -> sizes.merge(Bytes.EMPTY, size, Size::plus));
+        for (var all : handle.call(open -> open.find(member)).stream().toList()) {
+          join(groups, Bytes.EMPTY, new OfQueue(queue, own), all.heldCount());
+          sizes.merge(Bytes.EMPTY, new Size(all.messageCount(), all.messageBytes()), Size::plus);
+        }
       } else if (region instanceof Topic topic && store instanceof TopicStoreAdapter own) {
         for (SubscriptionInfo each : handle.call(open -> open.subscriptions().list(member))) {
           if (subscriptions.containsKey(each.name())) {
             var backlog = new OfSubscription(topic, own, subscriptions.get(each.name()));
-            groups.computeIfAbsent(each.name(), _ -> new ArrayList<>()).add(backlog);
+            join(groups, each.name(), backlog, each.heldCount());
             sizes.merge(
                 each.name(), new Size(each.pendingCount(), each.pendingBytes()), Size::plus);
           }
@@ -171,49 +186,71 @@ public final class BacklogTrimmer {
     return groups.values();
   }
 
+  private void join(
+      Map<Bytes, List<CappedBacklog>> groups, Bytes name, CappedBacklog backlog, long inBranches) {
+    groups.computeIfAbsent(name, _ -> new ArrayList<>()).add(backlog);
+    if (inBranches > 0) { // a rollback can return a message that a scan has left out
+      kept.remove(backlog);
+    }
+  }
+
   /** Drops about one batch from backlogs that share the limit, and returns its size. */
   private Size trim(QuotaCap cap, List<CappedBacklog> backlogs) throws Exception {
-    QuotaRule rule = cap.rule();
     PriorityQueue<Head> heads =
         new PriorityQueue<>(
             Comparator.comparingLong(
                     (Head head) -> backlogs.size() > 1 ? head.message.storedAtMillis() : 0)
                 .thenComparingLong(head -> head.message.position().sequence()));
     for (CappedBacklog backlog : backlogs) {
-      for (LaneScan scan : backlog.scans()) {
+      long[] after = skipHeld(backlog);
+      for (int lane = 0; lane < after.length; lane++) {
+        LaneScan scan = backlog.scan(lane, after[lane]);
         if (scan.advance(1)) {
           heads.add(new Head(backlog, scan, scan.current()));
         }
       }
     }
     Size lost = Size.NONE;
-    Size kept = Size.NONE;
-    Size rest = size(backlogs);
-    while (!heads.isEmpty() && rule.isExceededBy(rest) && !lost.reaches(QuotaCap.BATCH)) {
+    Size rest = sizeAfterKept(backlogs);
+    while (!heads.isEmpty() && cap.rule().isExceededBy(rest) && !lost.reaches(QuotaCap.BATCH)) {
       List<Head> oldest = new ArrayList<>();
       Size read = Size.NONE;
-      while (!heads.isEmpty()
-          && rule.isExceededBy(rest.minus(read))
-          && !read.reaches(QuotaCap.BATCH)) {
+      while (!heads.isEmpty() && cap.rule().isExceededBy(rest) && !read.reaches(QuotaCap.BATCH)) {
         Head head = heads.remove();
         oldest.add(head);
         read = read.plus(Size.of(head.message));
+        rest = rest.minus(Size.of(head.message));
         if (head.scan.advance(oldest.size())) {
           heads.add(new Head(head.backlog, head.scan, head.scan.current()));
         }
       }
       // Counted after the read, so that what was consumed meanwhile costs no other message.
-      Size now = size(backlogs).minus(kept);
-      Size dropped = drop(cap, oldest, now);
-      lost = lost.plus(dropped);
-      kept = kept.plus(read.minus(dropped));
-      rest = rest.minus(read);
+      lost = lost.plus(drop(cap, oldest, sizeAfterKept(backlogs)));
     }
     return lost;
   }
 
-  /** Drops what it may of {@code oldest}, with which {@code size} begins. */
-  private static Size drop(QuotaCap cap, List<Head> oldest, Size size) throws Exception {
+  /** Returns where each lane's scan begins, so that what consumers hold is not read again. */
+  private long[] skipHeld(CappedBacklog backlog) throws IOException {
+    Set<MessageIdentity> held = backlog.held();
+    long[] after = new long[backlog.lanes()];
+    List<Kept> still = new ArrayList<>();
+    for (Kept each : kept.getOrDefault(backlog, List.of())) {
+      Position at = each.position;
+      LaneScan scan = backlog.scan(at.lane(), at.sequence() - 1);
+      if (held.contains(each.id)) {
+        still.add(each);
+        after[at.lane()] = at.sequence();
+      } else if (scan.advance(1) && scan.current().position().equals(at)) {
+        break; // it waits, and was not consumed
+      }
+    }
+    kept.put(backlog, still);
+    return after;
+  }
+
+  /** Drops what it may of {@code oldest}, with which {@code size} begins, and keeps the rest. */
+  private Size drop(QuotaCap cap, List<Head> oldest, Size size) throws Exception {
     Map<CappedBacklog, List<StoredMessage>> excess = new LinkedHashMap<>();
     Size rest = size;
     for (Head head : oldest) {
@@ -224,19 +261,27 @@ public final class BacklogTrimmer {
       }
       rest = rest.minus(Size.of(head.message));
     }
-    Size dropped = Size.NONE;
+    Set<StoredMessage> gone = Collections.newSetFromMap(new IdentityHashMap<>());
     for (var each : excess.entrySet()) {
-      List<StoredMessage> gone = each.getKey().drop(each.getValue(), cap.rule());
-      cap.countDropped(gone.size());
-      dropped = gone.stream().map(Size::of).reduce(dropped, Size::plus);
+      List<StoredMessage> dropped = each.getKey().drop(each.getValue(), cap.rule());
+      cap.countDropped(dropped.size());
+      gone.addAll(dropped);
     }
-    return dropped;
+    for (Head head : oldest) {
+      StoredMessage read = head.message;
+      if (!gone.contains(read)) {
+        kept.get(head.backlog)
+            .add(new Kept(read.position(), read.identity().orElseThrow(), Size.of(read)));
+      }
+    }
+    return gone.stream().map(Size::of).reduce(Size.NONE, Size::plus);
   }
 
-  private static Size size(List<CappedBacklog> backlogs) throws IOException {
+  private Size sizeAfterKept(List<CappedBacklog> backlogs) throws IOException {
     Size size = Size.NONE;
     for (CappedBacklog backlog : backlogs) {
-      size = size.plus(backlog.size());
+      size =
+          size.plus(kept.get(backlog).stream().map(Kept::size).reduce(backlog.size(), Size::minus));
     }
     return size;
   }

@@ -1,27 +1,33 @@
 package io.levee.activemq.admin;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.levee.activemq.admin.EditTransaction.Route;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.destination.TopicStoreAdapter;
+import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.limit.QuotaCap.Size;
 import io.levee.activemq.limit.QuotaRule;
+import io.levee.activemq.queue.PagedMessages;
 import io.levee.activemq.queue.QueueClaims;
-import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.Origin;
 import io.levee.activemq.schema.PriorityBand;
-import io.levee.store.Bytes;
+import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.BaseDestination;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
@@ -39,8 +45,13 @@ import org.apache.activemq.command.MessageAck;
 /** What a queue, or a durable subscription in one topic, has stored under a cap. */
 sealed interface CappedBacklog {
 
-  /** One scan for each lane. They leave out what prepared branches hold, as {@link #size} does. */
-  List<LaneScan> scans();
+  /** The scans leave out what prepared branches hold, as {@link #size} does. */
+  LaneScan scan(int lane, long after);
+
+  int lanes();
+
+  /** The messages that consumers have. */
+  Set<MessageIdentity> held();
 
   /** Never too high, because a message would then be dropped that fits. */
   Size size() throws IOException;
@@ -54,10 +65,22 @@ sealed interface CappedBacklog {
   record OfQueue(Queue queue, QueueStoreAdapter store) implements CappedBacklog {
 
     @Override
-    public List<LaneScan> scans() {
-      return Stream.of(PriorityBand.SERVED)
-          .map(band -> new LaneScan(store::page, band.lane(), 0))
-          .toList();
+    public LaneScan scan(int lane, long after) {
+      return new LaneScan(store::page, lane, after);
+    }
+
+    @Override
+    public int lanes() {
+      return PriorityBand.SERVED.length;
+    }
+
+    @Override
+    public Set<MessageIdentity> held() {
+      return new PagedMessages(queue)
+          .all().stream()
+              .filter(each -> ((QueueMessageReference) each).getLockOwner() != null)
+              .map(TopicEditor::identity)
+              .collect(toSet());
     }
 
     @Override
@@ -74,15 +97,13 @@ sealed interface CappedBacklog {
     public List<StoredMessage> drop(List<StoredMessage> messages, QuotaRule rule) throws Exception {
       Map<Position, Message> waiting = new LinkedHashMap<>();
       for (StoredMessage each : messages) {
-        QueueMessageReference own = QueueClaims.pagedIn(queue, JmsMessages.id(each));
-        if ((own == null || own.getLockOwner() == null)
-            && !store.acks().awaitsLetter(each.position())) {
+        if (!store.acks().awaitsLetter(each.position())) {
           store.toJms(each).ifPresent(message -> waiting.put(each.position(), message));
         }
       }
-      QueueClaims claims = new QueueClaims(queue, store);
-      try (EditTransaction drops = begin(queue, store, null)) {
-        claims.take(List.copyOf(waiting.values()), Optional.empty());
+      try (QueueClaims claims = new QueueClaims(queue, store);
+          EditTransaction drops = begin(queue, store, null)) {
+        claims.take(List.copyOf(waiting.values()), QueueClaims.Reach.WAITING);
         waiting.values().removeIf(message -> !claims.has(message));
         for (Message message : waiting.values()) {
           if (deadLetter(rule, queue, message, null)) {
@@ -95,8 +116,6 @@ sealed interface CappedBacklog {
           drops.commit(() -> {});
           waiting.values().stream().filter(claims::has).forEach(claims::removed);
         }
-      } finally {
-        claims.end(List.copyOf(waiting.values()));
       }
       return messages.stream().filter(each -> waiting.containsKey(each.position())).toList();
     }
@@ -105,13 +124,19 @@ sealed interface CappedBacklog {
   record OfSubscription(Topic topic, TopicStoreAdapter store, DurableTopicSubscription subscription)
       implements CappedBacklog {
 
-    private Bytes name() {
-      return JmsSubscriptions.name(subscription.getSubscriptionKey());
+    @Override
+    public LaneScan scan(int lane, long after) {
+      return store.pending(JmsSubscriptions.name(subscription.getSubscriptionKey()), after);
     }
 
     @Override
-    public List<LaneScan> scans() {
-      return List.of(store.pending(name(), 0));
+    public int lanes() {
+      return 1;
+    }
+
+    @Override
+    public Set<MessageIdentity> held() {
+      return TopicEditor.dispatched(subscription);
     }
 
     /**
@@ -152,8 +177,41 @@ sealed interface CappedBacklog {
 
     @Override
     public List<StoredMessage> drop(List<StoredMessage> messages, QuotaRule rule) throws Exception {
-      return new TopicEditor(topic.createConnectionContext().getBroker(), topic, store, () -> {})
-          .takeWaiting(subscription, messages, waiting -> settle(waiting, rule));
+      synchronized (CursorMembers.pendingLock(subscription)) {
+        Set<MessageIdentity> held = held();
+        Set<Position> uncounted = Set.copyOf(store.undispatched());
+        List<StoredMessage> taken = new ArrayList<>(messages);
+        taken.removeIf(
+            it -> held.contains(it.identity().orElseThrow()) || uncounted.contains(it.position()));
+        taken.removeIf(stillPending(messages).negate());
+        if (taken.isEmpty()) {
+          return taken;
+        }
+        try {
+          settle(taken, rule);
+        } finally {
+          taken.removeIf(stillPending(messages));
+          TopicEditor.forget(
+              topic,
+              subscription,
+              taken.stream().flatMap(it -> it.identity().stream()).collect(toSet()));
+        }
+        if (taken.isEmpty()) {
+          throw new IOException(
+              "The dead-letter queue refuses messages. See the earlier warnings.");
+        }
+        return taken;
+      }
+    }
+
+    private Predicate<StoredMessage> stillPending(List<StoredMessage> messages) throws IOException {
+      Set<Position> pending = new HashSet<>();
+      long last = messages.getLast().position().sequence();
+      LaneScan scan = scan(0, messages.getFirst().position().sequence() - 1);
+      while (scan.advance(messages.size()) && scan.current().position().sequence() <= last) {
+        pending.add(scan.current().position());
+      }
+      return each -> pending.contains(each.position());
     }
 
     private void settle(List<StoredMessage> messages, QuotaRule rule) throws IOException {

@@ -7,7 +7,7 @@ import io.levee.activemq.fanout.FanOutTransaction;
 import io.levee.activemq.fanout.FanOuts;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.InternalSend;
-import io.levee.activemq.queue.QueueClaims;
+import io.levee.activemq.queue.PagedMessages;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
@@ -232,7 +232,7 @@ final class EditTransaction implements AutoCloseable {
    * moment would be taken for a duplicate. Gives up after a second, because the caller holds locks.
    */
   private static void awaitDeparture(Queue queue, MessageId id) throws InterruptedException {
-    for (int millis = 0; millis < 1000 && QueueClaims.pagedIn(queue, id) != null; millis++) {
+    for (int millis = 0; millis < 1000 && new PagedMessages(queue).get(id) != null; millis++) {
       Thread.sleep(1);
     }
   }

@@ -8,11 +8,9 @@ import io.levee.leveldb.edit.Subject;
 import jakarta.jms.JMSException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.DestinationStatistics;
-import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.MessageReferenceFilter;
 import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.command.ActiveMQDestination;
@@ -94,19 +92,8 @@ final class EditableQueue extends LeveeQueue {
   Subject.Unstored countUnstored() {
     long end = nextSequence();
     AtomicInteger count = new AtomicInteger();
-    Consumer<MessageReference> counter = each -> count.addAndGet(isUnstored(each, end) ? 1 : 0);
-    findUnstored(
-        pagedIn -> pagedIn.stream().filter(each -> !each.isDropped()).forEach(counter),
-        each -> {
-          counter.accept(each);
-          return false; // they need not fit into the heap
-        },
-        0);
+    forEachUnstored(each -> count.addAndGet(isUnstored(each, end) && !each.isDropped() ? 1 : 0));
     return new Subject.Unstored(count.get(), end);
-  }
-
-  static boolean isUnstored(MessageReference message, long beforeSequence) {
-    return !message.isPersistent() && message.getMessageId().getBrokerSequenceId() < beforeSequence;
   }
 
   /** Returns how many bytes a walk may hold now. The broker does not count them. */

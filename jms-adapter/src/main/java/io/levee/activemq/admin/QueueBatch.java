@@ -4,6 +4,7 @@ import io.levee.activemq.admin.EditTransaction.Route;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.queue.QueueClaims;
+import io.levee.activemq.queue.QueueClaims.Reach;
 import io.levee.activemq.schema.Origin;
 import io.levee.leveldb.edit.Editor;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 
@@ -85,25 +85,19 @@ final class QueueBatch {
    * Sets the outcome of each item. Their ids must differ. A move or copy through JMX ends at a
    * refusal, and the later items are not tried.
    *
-   * @param part the part of the queue's cursor in which they were found, if any
-   * @param evenDispatched whether to remove messages that consumers have. They may still process
-   *     them, so this is not for a move.
+   * @param reach not {@link Reach#DISPATCHED_TOO} for a move, because a consumer may still process
+   *     the message
    */
-  void apply(List<Item> items, Optional<PendingMessageCursor> part, boolean evenDispatched)
-      throws Exception {
+  void apply(List<Item> items, Reach reach) throws Exception {
     requireRoom(items);
-    QueueClaims claims = new QueueClaims(queue, store);
     Origin source = Origin.of(queue.getActiveMQDestination());
-    try {
+    try (QueueClaims claims = new QueueClaims(queue, store)) {
       for (List<Item> rest = items; !rest.isEmpty(); ) {
         try (EditTransaction transaction = new EditTransaction(source, store, context, route)) {
           List<Item> tried = rest;
           List<Item> sent = ReportedSize.withoutGrowth(() -> resend(tried, transaction));
           client.requireWaiting();
-          rest =
-              transaction.isSpoiled() || route == Route.COPY
-                  ? sent
-                  : claim(sent, claims, part, evenDispatched);
+          rest = transaction.isSpoiled() || route == Route.COPY ? sent : claim(sent, claims, reach);
           // Otherwise it has a copy too many, and the next transaction is without that.
           if (!transaction.isSpoiled() && sent.stream().noneMatch(QueueBatch::hasStrayCopy)) {
             commit(rest, transaction, claims);
@@ -111,8 +105,6 @@ final class QueueBatch {
           }
         }
       }
-    } finally {
-      claims.end(items.stream().map(item -> item.message).toList());
     }
   }
 
@@ -160,16 +152,12 @@ final class QueueBatch {
     }
   }
 
-  private static List<Item> claim(
-      List<Item> items,
-      QueueClaims claims,
-      Optional<PendingMessageCursor> part,
-      boolean evenDispatched)
+  private static List<Item> claim(List<Item> items, QueueClaims claims, Reach reach)
       throws ReflectiveOperationException {
-    claims.take(items.stream().map(item -> item.message).toList(), part);
+    claims.take(items.stream().map(item -> item.message).toList(), reach);
     List<Item> claimed = new ArrayList<>();
     for (Item item : items) {
-      item.dispatched = evenDispatched && claims.isPagedIn(item.message);
+      item.dispatched = reach == Reach.DISPATCHED_TOO && claims.isPagedIn(item.message);
       if (item.dispatched || claims.has(item.message)) {
         claimed.add(item);
       } else {

@@ -6,6 +6,7 @@ import io.levee.activemq.admin.QueueBatch.Outcome;
 import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.queue.QueueClaims;
+import io.levee.activemq.queue.QueueClaims.Reach;
 import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.Corrections;
 import io.levee.activemq.transaction.DismissedMessages;
@@ -15,7 +16,6 @@ import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
 import io.levee.leveldb.key.EditMark;
 import io.levee.store.Destination;
-import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
@@ -142,8 +142,8 @@ final class QueueEditor {
    */
   void purge(Edit purge) throws Exception {
     Subject.Whole planned = (Subject.Whole) purge.subject();
-    Optional<DestinationInfo> info = store.read(open -> open.find(store.storeDestination()));
-    for (int lane = 0; info.isPresent() && lane < info.get().options().lanes(); lane++) {
+    int lanes = store.info().map(info -> info.options().lanes()).orElse(0);
+    for (int lane = 0; lane < lanes; lane++) {
       purgeLane(new LaneScan(store::page, lane, 0), planned.lastSequence(), purge);
     }
     if (!store.read(open -> open.dtx().needing(store.storeDestination())).isEmpty()) {
@@ -170,14 +170,18 @@ final class QueueEditor {
     return purged;
   }
 
-  /** Uses a label of their own, because their consumers may still process them. */
-  private void purgeDispatched(Collection<Item> items, Edit purge) throws Exception {
+  /**
+   * Dispatched messages get a label of their own, because their consumers may still process them.
+   */
+  private void purgeBatch(List<Item> items, Edit purge) throws Exception {
+    batch(client).apply(items, Reach.WAITING);
+    purge.count(countDone(items));
     List<Item> dispatched = items.stream().filter(item -> item.outcome == Outcome.MISSED).toList();
     batch(
             client.label() == EditMark.NO_LABEL
                 ? client
                 : new Editor.LabelledClient(EditMark.dispatched(client.label()), client))
-        .apply(dispatched, Optional.empty(), true);
+        .apply(dispatched, Reach.DISPATCHED_TOO);
     purge.count(countDone(dispatched));
     purge.countDispatched(countDone(dispatched));
   }
@@ -186,27 +190,19 @@ final class QueueEditor {
     return items.stream().filter(item -> item.outcome == Outcome.DONE).count();
   }
 
-  private void purgeLane(LaneScan scan, long lastSequence, Edit purge) throws Exception {
+  private void purgeLane(LaneScan scan, long last, Edit purge) throws Exception {
     List<Item> items = new ArrayList<>();
     long bytes = 0;
-    boolean more = true;
-    while (more) {
-      more =
-          scan.advance(QueueBatch.MAX_MESSAGES)
-              && scan.current().position().sequence() <= lastSequence;
-      if (more) {
-        StoredMessage stored = scan.current();
-        store.toJms(stored).ifPresent(it -> items.add(new Item(it, Optional.empty())));
-        bytes += stored.countedBytes();
-      }
-      if (!more || items.size() >= QueueBatch.MAX_MESSAGES || bytes >= QueueBatch.MAX_BYTES) {
-        batch(client).apply(items, Optional.empty(), false);
-        purge.count(countDone(items));
-        purgeDispatched(items, purge);
+    while (scan.advance(QueueBatch.MAX_MESSAGES) && scan.current().position().sequence() <= last) {
+      store.toJms(scan.current()).ifPresent(it -> items.add(new Item(it, Optional.empty())));
+      bytes += scan.current().countedBytes();
+      if (items.size() >= QueueBatch.MAX_MESSAGES || bytes >= QueueBatch.MAX_BYTES) {
+        purgeBatch(items, purge);
         items.clear();
         bytes = 0;
       }
     }
+    purgeBatch(items, purge);
   }
 
   private QueueBatch batch(Editor.Client labelled) {
@@ -215,7 +211,7 @@ final class QueueEditor {
   }
 
   private void change(Map<Item, Edit> items) throws Exception {
-    batch(client).apply(List.copyOf(items.keySet()), Optional.empty(), false);
+    batch(client).apply(List.copyOf(items.keySet()), Reach.WAITING);
     for (Map.Entry<Item, Edit> each : items.entrySet()) {
       Item item = each.getKey();
       Edit edit = each.getValue();

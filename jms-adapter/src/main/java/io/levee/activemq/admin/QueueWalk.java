@@ -7,13 +7,16 @@ import io.levee.activemq.admin.QueueBatch.Item;
 import io.levee.activemq.admin.QueueBatch.Outcome;
 import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.destination.QueueStoreAdapter;
+import io.levee.activemq.queue.QueueClaims.Reach;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.DestinationInfo;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -21,7 +24,6 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.MessageReferenceFilter;
 import org.apache.activemq.broker.region.QueueMessageReference;
-import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
@@ -44,9 +46,6 @@ final class QueueWalk {
   private final Set<MessageId> visited = new HashSet<>();
 
   private final int max;
-
-  /** The copies of a batch count against the broker's memory until its commit. */
-  private long batchBytes;
 
   private Route route;
   private QueueBatch batches;
@@ -115,14 +114,10 @@ final class QueueWalk {
   private int walk(Route by) throws Exception {
     route = by;
     batches = new QueueBatch(queue, store, context, by, () -> {});
-    long lastStored =
-        store
-            .read(open -> open.find(store.storeDestination()))
-            .map(DestinationInfo::lastSequence)
-            .orElse(0L);
+    long lastStored = store.info().map(DestinationInfo::lastSequence).orElse(0L);
     endOfSends = queue.nextSequence();
-    visitPagedIn(queue.pagedIn());
-    visit(queue.paged.unstoredPart());
+    visitPagedIn(queue.paged.all());
+    visitCursor();
     for (PriorityBand band : PriorityBand.SERVED) {
       visit(new LaneScan(store::page, band.lane(), 0), lastStored);
     }
@@ -130,14 +125,8 @@ final class QueueWalk {
   }
 
   private void visitPagedIn(List<MessageReference> pagedIn) throws Exception {
-    List<Message> matches = new ArrayList<>();
-    long bytes = 0;
+    Matches matches = new Matches(target == null ? Reach.DISPATCHED_TOO : Reach.WAITING);
     for (MessageReference each : pagedIn) {
-      if (bytes > QueueBatch.MAX_BYTES) { // dispatched ones may have been read again for this
-        dispatched += apply(matches, Optional.empty(), target == null).size();
-        matches.clear();
-        bytes = 0;
-      }
       if (done < max && !each.isDropped() && !wasSentLater(each) && matches(each)) {
         visited.add(each.getMessageId());
         QueueMessageReference reference = (QueueMessageReference) each;
@@ -147,28 +136,36 @@ final class QueueWalk {
           dispatched++;
         } else {
           matches.add(each.getMessage());
-          bytes += each.getSize();
         }
       }
     }
-    dispatched += apply(matches, Optional.empty(), target == null).size();
+    dispatched += matches.apply().size();
   }
 
   /** Works in rounds, because the matches in a temporary store need not fit into the heap. */
-  private void visit(PendingMessageCursor part) throws Exception {
+  private void visitCursor() throws Exception {
+    boolean endsAtMiss = queue.paged.unstoredPart().isTransient();
     long bytes = max == 1 ? 0 : Long.MAX_VALUE;
     MessageId lastMissed = null;
     boolean more = true;
     while (more && done < max) {
       List<MessageReference> pagedIn = new ArrayList<>();
       long room = Math.min(bytes, queue.roomForMatches());
-      List<Message> matches = queue.findUnstored(pagedIn::addAll, this::isWanted, room);
+      List<Message> found = queue.findUnstored(pagedIn::addAll, this::isWanted, room);
       visitPagedIn(pagedIn);
-      long found = matches.stream().mapToLong(Message::getSize).sum();
-      more = found > room;
-      bytes = max == 1 ? 0 : 2 * found;
-      List<MessageId> missed = apply(matches, Optional.of(part), false);
-      if (!missed.isEmpty() && part.isTransient()) {
+      long foundBytes = found.stream().mapToLong(Message::getSize).sum();
+      more = foundBytes > room;
+      bytes = max == 1 ? 0 : 2 * foundBytes;
+      Matches matches = new Matches(Reach.FOUND);
+      for (Message each : found) {
+        // After a miss, it has spilled or a consumer is ahead, and each further one could cost a
+        // scan.
+        if (done < max && (matches.missed.isEmpty() || !endsAtMiss)) {
+          matches.add(each);
+        }
+      }
+      List<MessageId> missed = matches.apply();
+      if (!missed.isEmpty() && endsAtMiss) {
         if (missed.get(0).equals(lastMissed)) {
           visited.add(lastMissed); // ActiveMQ's lists cannot remove a second message with one id
         }
@@ -180,27 +177,16 @@ final class QueueWalk {
   }
 
   private void visit(LaneScan scan, long lastStored) throws Exception {
-    List<Message> matches = new ArrayList<>();
-    long bytes = 0;
+    Matches matches = new Matches(Reach.WAITING);
     while (done < max
         && scan.advance(Integer.MAX_VALUE)
         && scan.current().position().sequence() <= lastStored) {
       Optional<Message> message = store.toJms(scan.current());
       if (message.isPresent() && matchesUnexpired(message.get())) {
         matches.add(message.get());
-        bytes += message.get().getSize();
-      }
-      if (isFull(matches.size(), bytes)) {
-        apply(matches, Optional.empty(), false);
-        matches.clear();
-        bytes = 0;
       }
     }
-    apply(matches, Optional.empty(), false);
-  }
-
-  private boolean isFull(int messages, long bytes) {
-    return messages >= Math.min(QueueBatch.MAX_MESSAGES, max - done) || bytes > batchBytes;
+    matches.apply();
   }
 
   private boolean isWanted(Message message) {
@@ -225,36 +211,6 @@ final class QueueWalk {
     }
   }
 
-  /**
-   * Returns the matches that have moved on, for example to a consumer. A miss in a transient part
-   * ends it: the part has spilled or a consumer is ahead, and each further miss could cost a scan.
-   */
-  private List<MessageId> apply(
-      List<Message> matches, Optional<PendingMessageCursor> part, boolean evenDispatched)
-      throws Exception {
-    batchBytes = Math.min(QueueBatch.MAX_BYTES, queue.roomForMatches() / 2);
-    List<MessageId> missed = new ArrayList<>();
-    boolean endsAtMiss = part.filter(PendingMessageCursor::isTransient).isPresent();
-    for (int next = 0; next < matches.size() && done < max && (missed.isEmpty() || !endsAtMiss); ) {
-      List<Item> batch = firstBatch(matches.subList(next, matches.size()));
-      next += batch.size();
-      batches.apply(batch, part, evenDispatched);
-      for (Item item : batch) {
-        MessageId id = item.message.getMessageId();
-        if (item.outcome == Outcome.DONE) {
-          visited.remove(id);
-          done++;
-        } else if (item.outcome == Outcome.MISSED) {
-          missed.add(id);
-        } else {
-          stays(item);
-          part.ifPresent(_ -> visited.add(id));
-        }
-      }
-    }
-    return missed;
-  }
-
   private void stays(Item item) throws Exception {
     if (item.outcome == Outcome.COPIED
         || (item.outcome == Outcome.DROPPED && route == Route.COPY)) { // as any unheard send
@@ -269,17 +225,55 @@ final class QueueWalk {
     }
   }
 
-  private List<Item> firstBatch(List<Message> matches) {
-    List<Item> batch = new ArrayList<>();
-    Set<MessageId> ids = new HashSet<>();
-    long bytes = 0;
-    for (Message message : matches) {
-      if (isFull(batch.size(), bytes) || !ids.add(message.getMessageId())) {
-        break;
-      }
-      batch.add(new Item(message, Optional.ofNullable(target).map(to -> to.apply(message))));
-      bytes += message.getSize();
+  /** Collects the matches of one place, and applies each batch when it is full. */
+  private final class Matches {
+
+    private final Reach reach;
+    private final Map<MessageId, Item> batch = new LinkedHashMap<>();
+    private final List<MessageId> missed = new ArrayList<>();
+    private long bytesLeft;
+
+    Matches(Reach reach) {
+      this.reach = reach;
     }
-    return batch;
+
+    void add(Message message) throws Exception {
+      if (batch.containsKey(message.getMessageId())) {
+        apply();
+      }
+      if (batch.isEmpty()) { // its copies count against the broker's memory until the commit
+        bytesLeft = Math.min(QueueBatch.MAX_BYTES, queue.roomForMatches() / 2);
+      }
+      batch.put(
+          message.getMessageId(),
+          new Item(message, Optional.ofNullable(target).map(to -> to.apply(message))));
+      bytesLeft -= message.getSize();
+      if (bytesLeft < 0 || batch.size() >= Math.min(QueueBatch.MAX_MESSAGES, max - done)) {
+        apply();
+      }
+    }
+
+    /** Returns all matches so far that had moved on, for example to a consumer. */
+    List<MessageId> apply() throws Exception {
+      if (!batch.isEmpty()) {
+        batches.apply(List.copyOf(batch.values()), reach);
+      }
+      for (Item item : batch.values()) {
+        MessageId id = item.message.getMessageId();
+        if (item.outcome == Outcome.DONE) {
+          visited.remove(id);
+          done++;
+        } else if (item.outcome == Outcome.MISSED) {
+          missed.add(id);
+        } else {
+          stays(item);
+          if (reach == Reach.FOUND) {
+            visited.add(id);
+          }
+        }
+      }
+      batch.clear();
+      return missed;
+    }
   }
 }

@@ -71,14 +71,11 @@ final class SkipEditor {
     Destination region =
         store.map(own -> BrokerEditor.region(broker, own.storeDestination())).orElse(null);
     if (region instanceof Queue queue && store.get() instanceof QueueStoreAdapter own) {
-      QueueClaims claims = new QueueClaims(queue, own);
       List<Message> standIns = positions.stream().map(SkipEditor::standIn).toList();
-      try {
-        claims.take(standIns, Optional.empty());
+      try (QueueClaims claims = new QueueClaims(queue, own)) {
+        claims.take(standIns, QueueClaims.Reach.WAITING);
         records.setAside(found);
         standIns.stream().filter(claims::has).forEach(claims::removed);
-      } finally {
-        claims.end(standIns);
       }
     } else if (region instanceof Topic topic) {
       List<Runnable> recounts = new ArrayList<>();

@@ -26,7 +26,6 @@ import io.levee.store.SubscriptionInfo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -115,67 +114,28 @@ final class TopicEditor {
                 name.equals(JmsSubscriptions.name(subscription.getSubscriptionKey())))
             .findAny();
     if (known.isEmpty()) { // it counts its messages when it becomes active
-      settle(name, edits, Map.of());
+      settle(name, edits, null);
       return;
     }
     DurableTopicSubscription subscription = known.get();
     synchronized (CursorMembers.pendingLock(subscription)) {
-      forget(subscription, Set.copyOf(settle(name, edits, dispatched(subscription))));
+      forget(topic, subscription, settle(name, edits, subscription));
     }
   }
 
-  /** Settles messages for a subscription, or leaves those pending that it cannot. */
-  interface Settlement {
-    void settle(List<StoredMessage> messages) throws IOException;
-  }
-
-  /**
-   * Takes those of {@code messages} that the subscription has counted and not dispatched, and
-   * returns them. They are in the order of the store.
-   */
-  List<StoredMessage> takeWaiting(
-      DurableTopicSubscription subscription, List<StoredMessage> messages, Settlement settlement)
-      throws IOException {
-    Bytes name = JmsSubscriptions.name(subscription.getSubscriptionKey());
-    synchronized (CursorMembers.pendingLock(subscription)) {
-      Set<MessageIdentity> dispatched = dispatched(subscription).keySet();
-      Set<Position> uncounted = Set.copyOf(store.undispatched());
-      List<StoredMessage> taken = new ArrayList<>(messages);
-      taken.removeIf(each ->
-          dispatched.contains(each.identity().orElseThrow())
-              || uncounted.contains(each.position()));
-      taken.removeIf(stillPending(name, taken).negate());
-      if (taken.isEmpty()) {
-        return taken;
-      }
-      try {
-        settlement.settle(taken);
-      } finally {
-        taken.removeIf(stillPending(name, taken));
-        forget(subscription, taken.stream().flatMap(it -> it.identity().stream()).collect(toSet()));
-      }
-      if (taken.isEmpty()) {
-        throw new IOException("The dead-letter queue refuses messages. See the earlier warnings.");
-      }
-      return taken;
-    }
-  }
-
-  private Predicate<StoredMessage> stillPending(Bytes name, List<StoredMessage> messages)
-      throws IOException {
-    Set<Position> pending = new HashSet<>();
-    if (!messages.isEmpty()) {
-      long last = messages.getLast().position().sequence();
-      LaneScan scan = store.pending(name, messages.getFirst().position().sequence() - 1);
-      while (scan.advance(messages.size()) && scan.current().position().sequence() <= last) {
-        pending.add(scan.current().position());
+  /** Takes settled messages out of the cursor and the counts. The caller holds the pending lock. */
+  static void forget(
+      Topic topic, DurableTopicSubscription subscription, Set<MessageIdentity> gone) {
+    PendingMessageCursor cursor = PrivateMembers.persistent(subscription, topic).orElse(null);
+    if (cursor != null) {
+      Predicate<MessageReference> isGone =
+          each -> topic.equals(each.getRegionDestination()) && gone.contains(identity(each));
+      Collection<MessageReference> inMemory = CursorScan.take(cursor, isGone, gone.size()).values();
+      inMemory.forEach(MessageReference::decrementReferenceCount);
+      if (cursor instanceof AbstractStoreCursor paging) {
+        CursorMembers.shrink(paging, gone.size() - inMemory.size());
       }
     }
-    return each -> pending.contains(each.position());
-  }
-
-  private void forget(DurableTopicSubscription subscription, Set<MessageIdentity> gone) {
-    PrivateMembers.persistent(subscription, topic).ifPresent(cursor -> drop(cursor, gone));
     subscription.getSubscriptionStatistics().getDequeues().add(gone.size());
     topic.getDestinationStatistics().getDequeues().add(gone.size());
   }
@@ -185,7 +145,7 @@ final class TopicEditor {
     List<Subscription> consumers = new ArrayList<>();
     for (DurableTopicSubscription subscription : topic.getDurableTopicSubs().values()) {
       Bytes name = JmsSubscriptions.name(subscription.getSubscriptionKey());
-      Set<MessageIdentity> dispatched = dispatched(subscription).keySet();
+      Set<MessageIdentity> dispatched = dispatched(subscription);
       for (Edit edit : edits) {
         if (!dispatched.isEmpty()
             && stored(edit).subscription().map(name::equals).orElse(true)
@@ -198,10 +158,12 @@ final class TopicEditor {
     return consumers;
   }
 
-  private static Map<MessageIdentity, Subscription> dispatched(DurableTopicSubscription consumer) {
-    Map<MessageIdentity, Subscription> dispatched = new HashMap<>();
-    PrivateMembers.dispatched(consumer).forEach(each -> dispatched.put(identity(each), consumer));
-    return dispatched;
+  static Set<MessageIdentity> dispatched(DurableTopicSubscription consumer) {
+    return PrivateMembers.dispatched(consumer).stream().map(TopicEditor::identity).collect(toSet());
+  }
+
+  static MessageIdentity identity(MessageReference message) {
+    return JmsMessages.identity(message.getMessageId());
   }
 
   /** The edit's message, if the subscription waits for it. */
@@ -213,28 +175,28 @@ final class TopicEditor {
         : Optional.empty();
   }
 
-  private static MessageIdentity identity(MessageReference message) {
-    return JmsMessages.identity(message.getMessageId());
-  }
-
-  /** Takes what the subscription waits for and has not dispatched, and returns that. */
-  private Collection<MessageIdentity> settle(
-      Bytes name, List<Edit> edits, Map<MessageIdentity, Subscription> dispatched)
-      throws IOException {
+  /**
+   * Takes what the subscription waits for and has not dispatched, and returns that.
+   *
+   * @param consumer null if the topic does not know it
+   */
+  private Set<MessageIdentity> settle(
+      Bytes name, List<Edit> edits, DurableTopicSubscription consumer) throws IOException {
+    Set<MessageIdentity> dispatched = consumer == null ? Set.of() : dispatched(consumer);
     Map<Edit, MessageIdentity> settled = new LinkedHashMap<>();
     Set<MessageIdentity> seen = new HashSet<>();
     for (Edit edit : edits) {
-      Optional<MessageIdentity> identity = pending(name, edit);
-      if (identity.filter(dispatched::containsKey).isPresent()) {
-        edit.leave(Disconnects.refusal(dispatched.get(identity.get())));
-      } else if (identity.filter(seen::add).isPresent()) {
-        settled.put(edit, identity.get());
+      Optional<MessageIdentity> id = pending(name, edit);
+      if (id.filter(dispatched::contains).isPresent()) {
+        edit.leave(Disconnects.refusal(consumer));
+      } else if (id.filter(seen::add).isPresent()) {
+        settled.put(edit, id.get());
       }
     }
     commit(name, settled.keySet());
     // At once, because this subscription needs an undo even if another fails or keeps the message.
     settled.keySet().stream().filter(edit -> edit.changed() == 0).forEach(edit -> edit.count(1));
-    return settled.values();
+    return Set.copyOf(settled.values());
   }
 
   /** Removes from {@code edits} the moves whose copies would not arrive, and commits the rest. */
@@ -279,21 +241,6 @@ final class TopicEditor {
           () -> transaction.resend(message, BrokerDestinations.toJms(target)));
     } catch (Exception e) {
       return Optional.of(target + " has refused it: " + BrokerEditor.reason(e));
-    }
-  }
-
-  private void drop(PendingMessageCursor cursor, Set<MessageIdentity> gone) {
-    Collection<MessageReference> inMemory =
-        CursorScan.take(
-                cursor,
-                message ->
-                    topic.equals(message.getRegionDestination())
-                        && gone.contains(identity(message)),
-                gone.size())
-            .values();
-    inMemory.forEach(MessageReference::decrementReferenceCount);
-    if (cursor instanceof AbstractStoreCursor paging) {
-      CursorMembers.shrink(paging, gone.size() - inMemory.size());
     }
   }
 }

@@ -64,6 +64,11 @@ public final class QueueStoreAdapter extends DestinationStore {
     reader.addAnnounced();
   }
 
+  /** Waits for earlier sends and acknowledgements. Empty once the queue is removed. */
+  public Optional<DestinationInfo> info() throws IOException {
+    return read(store -> store.find(storeDestination()));
+  }
+
   public UnreadMessages unread() {
     return unread;
   }

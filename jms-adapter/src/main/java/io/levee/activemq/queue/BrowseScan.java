@@ -16,12 +16,10 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.cursors.FilePendingMessageCursor;
-import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.store.PList;
@@ -76,8 +74,7 @@ final class BrowseScan {
     broker = queue.createConnectionContext().getBroker().getBrokerService();
     long limit = broker.getSystemUsage().getMemoryUsage().getLimit();
     maxBytes = Math.min(limit > 0 ? limit : Long.MAX_VALUE, Runtime.getRuntime().maxMemory() / 16);
-    // This waits for earlier sends and acknowledgements, so that the pages need not.
-    Optional<DestinationInfo> found = store.read(open -> open.find(store.storeDestination()));
+    Optional<DestinationInfo> found = store.info(); // which waits, so that the pages need not
     lastStored = found.map(DestinationInfo::lastSequence).orElse(0L);
     endOfSends = queue.nextSequence();
     largeBytes =
@@ -124,22 +121,14 @@ final class BrowseScan {
 
   private Message nextStored() throws IOException {
     for (; priority >= 0; priority = passes.previousSetBit(priority - 1), lane = null) {
-      PriorityBand band = PriorityBand.of(priority);
-      lane = lane == null ? new LaneScan(this::page, band.lane(), 0) : lane;
+      lane = lane == null ? new LaneScan(this::page, PriorityBand.of(priority).lane(), 0) : lane;
       while (lane.advance(Integer.MAX_VALUE)
           && lane.current().position().sequence() <= lastStored) {
-        Message message = store.toJms(lane.current()).orElse(null);
+        int pass = PriorityBand.servedPriority(lane.current());
+        passes.set(pass);
+        Message message = pass == priority ? store.toJms(lane.current()).orElse(null) : null;
         if (message != null && !store.acks().awaitsLetter(lane.current().position())) {
-          int pass =
-              switch (band) {
-                case HIGH -> Math.clamp(message.getPriority(), DEFAULT + 1, 9);
-                case DEFAULT -> DEFAULT;
-                case LOW -> Math.clamp(message.getPriority(), 0, DEFAULT - 1);
-              };
-          passes.set(pass);
-          if (pass == priority) {
-            return message;
-          }
+          return message;
         }
       }
     }
@@ -161,23 +150,19 @@ final class BrowseScan {
     endOfRound = null;
     roundBytes = 0;
     Consumer<MessageReference> offer = each -> offer(each, next);
-    queue.pagedIn().forEach(offer);
-    PendingMessageCursor cursor = queue.paged.unstoredPart();
-    if (!(cursor instanceof FilePendingMessageCursor file) || !readSpilled(file, offer)) {
-      Predicate<Message> none =
-          each -> {
-            offer.accept(each);
-            return false;
-          };
-      queue.findUnstored(_ -> {}, none, 0);
+    if (queue.paged.unstoredPart() instanceof FilePendingMessageCursor file
+        && readSpilled(file, offer)) {
+      // Afterwards and under the lock, to meet those that are leaving the cursor meanwhile.
+      queue.paged.locked(() -> queue.paged.all().forEach(offer));
+    } else {
+      queue.forEachUnstored(offer);
     }
-    queue.pagedIn().forEach(offer); // those that have left the cursor meanwhile
     round = new SoftReference<>(next);
     return next;
   }
 
   private void offer(MessageReference each, NavigableSet<Message> next) {
-    if (each.isPersistent() || each.getMessageId().getBrokerSequenceId() >= endOfSends) {
+    if (!LeveeQueue.isUnstored(each, endOfSends)) {
       return;
     }
     Message message = each.getMessage();
@@ -198,13 +183,16 @@ final class BrowseScan {
    */
   private boolean readSpilled(FilePendingMessageCursor cursor, Consumer<MessageReference> offer)
       throws IOException {
-    if (cursor.isEmpty() || cursor.getDiskList().isEmpty()) {
+    long size;
+    synchronized (cursor) { // or it may have spilled only a part
+      size = cursor.isEmpty() ? 0 : cursor.getDiskList().size();
+    }
+    if (size == 0) {
       return false;
     }
     OpenWireFormat format = new OpenWireFormat(broker.getStoreOpenWireVersion());
     PList list = cursor.getDiskList();
     synchronized (BrowseScan.class) { // one round at a time, because the broker does not count it
-      long size = list.size();
       long read = 0;
       PList.PListIterator entries = list.iterator();
       try {

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 /** The browsers of a queue. They take no part in its dispatch, and nothing is paged in for them. */
 final class Browsers {
 
-  static final Logger LOG = PlainLogger.of(Browsers.class);
+  private static final Logger LOG = PlainLogger.of(Browsers.class);
 
   private final LeveeQueue queue;
   private final Map<Subscription, Browse.Feed> feeds = new ConcurrentHashMap<>();
@@ -32,7 +32,8 @@ final class Browsers {
         || browser.getConsumerInfo().isNetworkSubscription()) {
       return false;
     }
-    feeds.put(browser, Browse.of(browser).add(context, queue, new BrowseScan(queue)));
+    BrowseScan scan = new BrowseScan(queue); // first, so that its failure leaves no task
+    feeds.put(browser, Browse.of(browser).add(context, queue, scan));
     queue.getDestinationStatistics().getConsumers().increment();
     return true;
   }

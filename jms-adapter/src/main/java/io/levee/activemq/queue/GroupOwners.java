@@ -59,7 +59,7 @@ final class GroupOwners implements MessageGroupMap {
         return;
       }
     }
-    List<ConsumerId> former = prune(queue.pagedIn());
+    List<ConsumerId> former = prune(queue.paged.all());
     Map<ConsumerId, ConsumerInfo> consumers = consumers();
     for (ConsumerId each : former) {
       if (consumers.containsKey(each)) { // the queue gives a new group to the owner of the fewest

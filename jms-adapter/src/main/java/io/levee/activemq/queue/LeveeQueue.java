@@ -573,7 +573,7 @@ public abstract class LeveeQueue extends Queue {
     Set<Position> purged =
         new HashSet<>(
             prepared().purgeRecovered(at -> at.destinationId() == stored.id() && wanted.test(at)));
-    for (MessageReference each : pagedIn()) {
+    for (MessageReference each : paged.all()) {
       QueueMessageReference held = (QueueMessageReference) each;
       Optional<Position> at =
           held.isAcked() && !held.isDropped()
@@ -603,11 +603,6 @@ public abstract class LeveeQueue extends Queue {
 
   // Looking at messages, which moves none.
 
-  /** The messages that have left the cursor and are not acknowledged yet. */
-  public final List<MessageReference> pagedIn() {
-    return paged.all();
-  }
-
   /**
    * As {@link CursorScan#find}, for the {@link PagedMessages#unstoredPart}.
    *
@@ -621,6 +616,20 @@ public abstract class LeveeQueue extends Queue {
       found.addAll(CursorScan.find(paged.unstoredPart(), wanted, bytes));
     });
     return found;
+  }
+
+  /** Shows all that {@link #findUnstored} meets, and keeps none: they need not fit the heap. */
+  protected final void forEachUnstored(Consumer<MessageReference> visitor) {
+    Predicate<Message> none =
+        each -> {
+          visitor.accept(each);
+          return false;
+        };
+    findUnstored(pagedIn -> pagedIn.forEach(visitor), none, 0);
+  }
+
+  public static boolean isUnstored(MessageReference message, long beforeSequence) {
+    return !message.isPersistent() && message.getMessageId().getBrokerSequenceId() < beforeSequence;
   }
 
   @Override

@@ -95,7 +95,7 @@ public final class PagedMessages implements QueueStoreAdapter.Reader {
   }
 
   /** Returns null unless the message is paged in. */
-  QueueMessageReference get(MessageId id) {
+  public QueueMessageReference get(MessageId id) {
     listLock.lock();
     try {
       return (QueueMessageReference) all.get(id);
@@ -105,7 +105,7 @@ public final class PagedMessages implements QueueStoreAdapter.Reader {
   }
 
   /** In the order in which they were paged in. */
-  List<MessageReference> all() {
+  public List<MessageReference> all() {
     listLock.lock();
     try {
       return List.copyOf(all.values());

@@ -16,21 +16,33 @@ import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.Subscription;
-import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 
 /**
  * Keeps messages of a running queue from its consumers while an edit commits. A message waits in
  * the page, is in the cursor's memory, or is unread. No lock of the queue is held between {@link
- * #take} and {@link #end}, so the edit can send to any destination.
+ * #take} and {@link #close}, so the edit can send to any destination.
  */
-public final class QueueClaims {
+public final class QueueClaims implements AutoCloseable {
+
+  /** Where a claim looks for its messages. */
+  public enum Reach {
+    /** Wherever they wait. */
+    WAITING,
+    /** Where {@link CursorScan#find} has found them. The first that has moved on ends the claim. */
+    FOUND,
+    /** As {@link #WAITING}, and the caller will {@link #dropDispatched} the others. */
+    DISPATCHED_TOO
+  }
 
   private final Queue queue;
   private final QueueStoreAdapter store;
   private final PagedMessages paged;
   private final Optional<BacklogCursor> backlog;
+
+  /** All that were asked for, in that order. */
+  private final Map<MessageId, Message> asked = new LinkedHashMap<>();
 
   /** The queue's own reference to each message, or null if it was unread. */
   private final Map<MessageId, QueueMessageReference> claims = new HashMap<>();
@@ -45,27 +57,21 @@ public final class QueueClaims {
     this.backlog = paged.backlog();
   }
 
-  /**
-   * Claims those of {@code messages} that no consumer has.
-   *
-   * @param part the {@link PagedMessages#unstoredPart}, if {@link CursorScan#find} has found them
-   *     there. The first one that has moved on then ends the claims.
-   */
-  public void take(List<Message> messages, Optional<PendingMessageCursor> part)
-      throws ReflectiveOperationException {
+  /** Claims those of {@code messages} that no consumer has. */
+  public void take(List<Message> messages, Reach reach) throws ReflectiveOperationException {
     Map<MessageId, Message> wanted = new LinkedHashMap<>();
-    messages.stream()
-        .filter(message -> !has(message))
-        .forEach(message -> wanted.put(message.getMessageId(), message));
+    messages.forEach(message -> wanted.put(message.getMessageId(), message));
+    asked.putAll(wanted);
+    wanted.keySet().removeAll(claims.keySet());
     if (wanted.isEmpty()) {
       return;
     }
     paged.addAnnounced();
     paged.locked(() -> {
       wanted.keySet().removeIf(this::takePagedIn);
-      if (part.isPresent()) {
+      if (reach == Reach.FOUND) {
         wanted.values().stream()
-            .takeWhile(message -> CursorScan.remove(part.get(), message))
+            .takeWhile(message -> CursorScan.remove(paged.unstoredPart(), message))
             .forEach(this::claim);
       } else if (backlog.isPresent()) {
         wanted.values().forEach(this::takeStored);
@@ -140,11 +146,6 @@ public final class QueueClaims {
     return paged.get(message.getMessageId()) != null;
   }
 
-  /** Returns null unless the queue has paged the message in. */
-  public static QueueMessageReference pagedIn(Queue queue, MessageId id) {
-    return new PagedMessages(queue).get(id);
-  }
-
   /** The consumer to which the queue has dispatched the message, if any. */
   public Optional<Subscription> consumer(Message message) {
     QueueMessageReference own = paged.get(message.getMessageId());
@@ -179,10 +180,11 @@ public final class QueueClaims {
     return dropped[0];
   }
 
-  /** Gives the queue those of {@code messages} back that are still claimed, each in its place. */
-  public void end(List<Message> messages) throws IOException {
-    if (messages.stream().anyMatch(this::has)) {
-      paged.locked(() -> putBack(messages.stream().filter(this::has).toList()));
+  /** Gives the queue the messages back that are still claimed, each in its place. */
+  @Override
+  public void close() throws IOException {
+    if (!claims.isEmpty()) {
+      paged.locked(() -> putBack(asked.values().stream().filter(this::has).toList()));
     }
     queue.wakeup();
   }

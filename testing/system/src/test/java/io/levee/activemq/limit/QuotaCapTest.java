@@ -44,6 +44,7 @@ import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.RedeliveryPolicy;
 import org.apache.activemq.broker.BrokerPlugin;
@@ -281,6 +282,46 @@ final class QuotaCapTest extends FaultCase {
     awaitDropped(17);
     assertThat(stored(name)).isEqualTo(3);
     assertThat(receive(open.call(), 3)).isEqualTo(numbers(17, 20));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whatAConsumerHoldsIsNotReadInEachRound(boolean topic) throws Exception {
+    startWith(cap(">", 3, DROP));
+    ActiveMQDestination name = topic ? PRICES : QUEUE;
+    Session session = session("slow", 100, ActiveMQSession.INDIVIDUAL_ACKNOWLEDGE);
+    Callable<MessageConsumer> open =
+        () -> topic ? session.createDurableConsumer(PRICES, "s") : session.createConsumer(QUEUE);
+    MessageConsumer consumer = open.call();
+    MessageProducer producer = session.createProducer(name);
+    for (int i = 0; i < 100; i++) {
+      Message large = session.createMessage();
+      large.setStringProperty("padding", "x".repeat(30_000)); // a scan leaves a large body out
+      producer.send(large);
+    }
+    send(name, 0, 4);
+    awaitDropped(1);
+
+    long before = allocatedByTrimmers();
+    for (int i = 4; i < 14; i++) {
+      send(name, i, i + 1);
+      awaitDropped(i - 2);
+    }
+    assertThat(allocatedByTrimmers() - before).isLessThan(10 * 100 * 30_000);
+
+    nextMessage(consumer).acknowledge();
+    consumer.close();
+    awaitDropped(11 + 99);
+    assertThat(receive(open.call(), 3)).isEqualTo(numbers(11, 14));
+  }
+
+  private static long allocatedByTrimmers() {
+    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(each -> each.getName().equals("levee-backlog-trimmer"))
+        .mapToLong(each -> threads.getThreadAllocatedBytes(each.threadId()))
+        .max()
+        .orElseThrow();
   }
 
   @ParameterizedTest
