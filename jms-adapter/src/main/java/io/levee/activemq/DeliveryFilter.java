@@ -25,7 +25,9 @@ import org.apache.activemq.command.DestinationInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
+import org.apache.activemq.command.MessagePull;
 import org.apache.activemq.command.ProducerInfo;
+import org.apache.activemq.command.Response;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.usage.Usage;
 
@@ -115,6 +117,12 @@ final class DeliveryFilter extends BrokerFilter {
   public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
     redeliveries.removingConsumer(context, info);
     next.removeConsumer(context, info);
+  }
+
+  @Override
+  public Response messagePull(ConnectionContext context, MessagePull pull) throws Exception {
+    redeliveries.pulling(pull);
+    return next.messagePull(context, pull);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.levee.activemq.redelivery;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.redelivery.Receiver.Entry;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.policy.DeadLetterStrategy;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.Message;
@@ -19,7 +21,6 @@ import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.transport.TransmitCallback;
-import org.apache.activemq.util.BrokerSupport;
 import org.slf4j.Logger;
 
 /**
@@ -42,9 +43,13 @@ final class Isolation {
   /** From here on, no other such message is on trial: its consumer may be in the same process. */
   private static final int EXCLUSIVE_BLAMES = 2;
 
-  private record Withheld(MessageDispatch dispatch, Entry entry, History history) {
-    MessageId id() {
-      return dispatch.getMessage().getMessageId();
+  /** The dispatch has no message yet: the broker takes that for sent, and may stop counting it. */
+  private record Withheld(
+      MessageDispatch dispatch, MessageId id, boolean startsGroup, Entry entry, History history) {
+    boolean isFor(MessageReference message) {
+      return message.getMessageId().equals(id)
+          && message.getRegionDestination() instanceof Destination region
+          && region.getActiveMQDestination().equals(dispatch.getDestination());
     }
   }
 
@@ -77,10 +82,11 @@ final class Isolation {
       MessageDispatch later = new MessageDispatch();
       later.setConsumerId(dispatch.getConsumerId());
       later.setDestination(dispatch.getDestination());
-      later.setMessage(dispatch.getMessage());
       later.setRedeliveryCounter(dispatch.getRedeliveryCounter());
       later.setConsumer(dispatch.getConsumer());
-      withheld.add(new Withheld(later, entry, history));
+      Message message = dispatch.getMessage();
+      boolean startsGroup = message.isJMSXGroupFirstForConsumer();
+      withheld.add(new Withheld(later, message.getMessageId(), startsGroup, entry, history));
       dispatch.setConsumerId(NOBODY);
       dispatch.setMessage(null);
       if (!running) {
@@ -118,7 +124,9 @@ final class Isolation {
   private void run() {
     try {
       for (Withheld next; (next = next()) != null; ) {
-        if (next.history().crashes() >= maxCrashes
+        if (!load(next)) {
+          removeFirst();
+        } else if (next.history().crashes() >= maxCrashes
             && hasDeadLetterQueue(next.dispatch().getMessage())) {
           deadLetter(next);
         } else if (needsTrial(next.history())) {
@@ -133,6 +141,29 @@ final class Isolation {
         receiver.context().getConnection().serviceException(failure);
       }
     }
+  }
+
+  /** Gives the dispatch its message, or returns false if that was removed meanwhile. */
+  private boolean load(Withheld next) throws Exception {
+    MessageReference held =
+        PrivateMembers.withDispatched(
+            receiver.subscription(),
+            all -> all.stream().filter(next::isFor).findAny().orElse(null));
+    if (held == null) {
+      return false;
+    }
+    next.dispatch().setMessage(held.getMessage());
+    if (next.startsGroup()) {
+      next.dispatch().getMessage().setJMSXGroupFirstForConsumer(true);
+    }
+    DestinationStore store = held instanceof Message ? null : DestinationStore.of(held);
+    if (store == null || store.getMessage(next.id()) != null) { // or else it has no content
+      return true;
+    } else if (!held.isDropped() && !held.isExpired()) {
+      throw new IOException("The store cannot read " + next.id());
+    }
+    receiver.settle(new MessageAck(next.dispatch(), MessageAck.INDIVIDUAL_ACK_TYPE, 1));
+    return false;
   }
 
   private void test(Withheld suspect) throws IOException, InterruptedException {
@@ -236,8 +267,7 @@ final class Isolation {
     MessageAck ack = new MessageAck(killer.dispatch(), MessageAck.POISON_ACK_TYPE, 1);
     ack.setFirstMessageId(killer.id());
     ack.setPoisonCause(new Throwable(cause));
-    var context = BrokerSupport.getConnectionContext(receiver.context().getBroker());
-    receiver.subscription().acknowledge(context, ack);
+    receiver.settle(ack);
     explained = true;
     removeFirst();
   }

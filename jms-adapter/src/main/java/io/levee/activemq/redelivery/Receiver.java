@@ -32,6 +32,8 @@ import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.MessagePull;
+import org.apache.activemq.util.BrokerSupport;
 
 /**
  * The deliveries to one consumer of a queue or durable subscription. It does not follow the
@@ -59,6 +61,7 @@ final class Receiver {
   private Entry onTrial;
   private boolean trialIsRepeated;
   private volatile boolean closed;
+  volatile MessagePull lastPull;
 
   private record Opened(DestinationStore store, Account account) {}
 
@@ -218,6 +221,16 @@ final class Receiver {
       }
     }
     writeSoon();
+  }
+
+  /**
+   * Acknowledges a message that was not sent. A consumer without a prefetch still waits for one.
+   */
+  void settle(MessageAck ack) throws Exception {
+    subscription().acknowledge(BrokerSupport.getConnectionContext(context.getBroker()), ack);
+    if (lastPull != null && !lastPull.isAlwaysSignalDone()) { // else it has been answered
+      subscription().pullMessage(context, lastPull);
+    }
   }
 
   /** Ends a consumer whose messages are unknown. They stay marked. */

@@ -6,6 +6,7 @@ import io.levee.activemq.schema.RawProperties;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntSupplier;
@@ -19,6 +20,7 @@ import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
+import org.apache.activemq.command.MessagePull;
 import org.slf4j.Logger;
 
 /**
@@ -102,6 +104,10 @@ public final class Redeliveries {
         LOG.debug("Cannot count the deliveries to {}", info.getConsumerId(), e);
       }
     }
+  }
+
+  public void pulling(MessagePull pull) {
+    Optional.ofNullable(receivers.get(pull.getConsumerId())).ifPresent(it -> it.lastPull = pull);
   }
 
   /** Call after the broker has applied {@code ack}. */

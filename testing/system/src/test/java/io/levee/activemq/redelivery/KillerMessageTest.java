@@ -19,28 +19,35 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.lang.ref.WeakReference;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQMessageConsumer;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.transport.stomp.StompFrame;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -197,6 +204,80 @@ final class KillerMessageTest {
 
     assertThat(countsOfKiller).containsExactly(1, 2, 3);
     assertThat(assertOnlyKillerIsDead()).contains("exceeds redelivery policy limit");
+  }
+
+  @Test
+  @Timeout(60) // such a client leaves its time limit to the broker
+  void aConsumerWithoutAPrefetchGetsTheMessageAfterTheKiller() throws Exception {
+    broker.withLevee(adapter -> adapter.setMaxCrashes(5)).start();
+    send(QUEUE, WORK);
+
+    runUntilDone(QUEUE, Session.CLIENT_ACKNOWLEDGE, 1, "jms.prefetchPolicy.all=0");
+
+    assertOnlyKillerIsDead();
+  }
+
+  /** Returns a consumer that has the first of these suspects, and waits for the others. */
+  private MessageConsumer withhold(Session session, List<String> texts) throws Exception {
+    for (String text : texts) {
+      Jms.send(session, QUEUE, text);
+    }
+    var inFlight = broker.service().getDestination(QUEUE).getDestinationStatistics().getInflight();
+    for (int crashes = 0; crashes < 2; crashes++) {
+      Connection client = connect("");
+      receiveMessages(
+          client.createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE), texts.size());
+      ((ActiveMQConnection) client).getTransport().narrow(Socket.class).close();
+      until(() -> broker.service().getBroker().getClients().length == 1);
+    }
+    MessageConsumer consumer = session.createConsumer(QUEUE);
+    until(() -> inFlight.getCount() == texts.size());
+    return consumer;
+  }
+
+  @Test
+  void waitingSuspectsStayWithinTheMemoryLimit() throws Exception {
+    List<WeakReference<Object>> dispatched = new CopyOnWriteArrayList<>();
+    BrokerPlugin spy =
+        next ->
+            new BrokerFilter(next) {
+              @Override
+              public void preProcessDispatch(MessageDispatch dispatch) {
+                dispatched.add(new WeakReference<>(dispatch.getMessage()));
+                super.preProcessDispatch(dispatch);
+              }
+            };
+    broker.with(service -> service.setPlugins(new BrokerPlugin[] {spy}));
+    broker.with(service -> service.getSystemUsage().getMemoryUsage().setLimit(1 << 20)).start();
+    List<String> texts = IntStream.range(0, 120).mapToObj(i -> i + "x".repeat(50_000)).toList();
+    try (Connection client = connect("")) {
+      MessageConsumer consumer = withhold(client.createSession(), texts);
+
+      System.gc();
+
+      assertThat(dispatched.stream().map(WeakReference::get).distinct().count()).isLessThan(40);
+      assertThat(Jms.receive(consumer, texts.size())).isEqualTo(texts);
+    }
+  }
+
+  @Test
+  void aPurgeTakesWaitingSuspects() throws Exception {
+    broker.start();
+    List<String> texts = IntStream.range(0, 300).mapToObj(String::valueOf).toList();
+    try (Connection client = connect("")) {
+      Session session = client.createSession();
+      MessageConsumer consumer = withhold(session, texts);
+
+      ((Queue) broker.service().getDestination(QUEUE)).purge();
+
+      Jms.send(session, QUEUE, "next");
+      for (String text = nextText(consumer); !text.equals("next"); text = nextText(consumer)) {
+        done.add(text);
+      }
+      assertThat(done).isSubsetOf(texts).doesNotContain(texts.getLast());
+      var figures = broker.service().getDestination(QUEUE).getDestinationStatistics();
+      until(() -> figures.getInflight().getCount() == 0);
+    }
   }
 
   @Test
