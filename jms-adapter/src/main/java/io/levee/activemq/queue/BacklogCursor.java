@@ -402,8 +402,9 @@ final class BacklogCursor extends AbstractPendingMessageCursor
 
   @Override
   public boolean hasNext() {
-    servesNonPersistent = (servesNonPersistent || !cached.hasNext()) && nonPersistent.hasNext();
-    return servesNonPersistent || cached.hasNext();
+    boolean unstored = nonPersistent.hasNext();
+    servesNonPersistent = unstored == cached.hasNext() ? servesNonPersistent : unstored;
+    return unstored || cached.hasNext();
   }
 
   @Override
