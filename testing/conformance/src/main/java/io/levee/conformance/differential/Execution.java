@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.command.ActiveMQMessage;
 
 /** One run of a scenario on one store. Broker and clients are idle between steps. */
@@ -43,6 +44,7 @@ final class Execution {
         }
         apply(step);
         settle();
+        noteQueues();
       }
     } finally {
       try {
@@ -51,6 +53,23 @@ final class Execution {
         }
       } finally {
         broker.stop();
+      }
+    }
+  }
+
+  private void noteQueues() {
+    for (Queue queue : broker.destinations(Queue.class)) {
+      PendingMessageCursor cursor = queue.getMessages();
+      if (queue instanceof ReferenceQueue && cursor.size() > 0) {
+        if (!cursor.hasSpace() && !queue.getConsumers().isEmpty()) {
+          trace.note(Trace.MEMORY_FULL);
+        }
+        if (queue.isPrioritizedMessages()
+            && !cursor.isCacheEnabled()
+            && (cursor.size() > queue.getMaxPageSize()
+                || broker.has(Scenario.Setting.LOW_MEMORY))) {
+          trace.note(Trace.PRIORITIES_UNCACHED);
+        }
       }
     }
   }

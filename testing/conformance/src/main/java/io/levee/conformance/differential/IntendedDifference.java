@@ -1,6 +1,7 @@
 package io.levee.conformance.differential;
 
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -23,6 +24,18 @@ enum IntendedDifference {
   REORDERED_ACKNOWLEDGEMENT("", Trace.RANGE_AFTER_RECONNECT),
   OVERLAPPING_BRANCHES("", Trace.OVERLAP),
   REPLAY_OF_ENDED_BRANCH("", Trace.STALE_REPLAY),
+  DISPATCH_WITH_FULL_MEMORY("", Trace.MEMORY_FULL) {
+    @Override
+    boolean explains(Trace reference, Trace candidate, int step) {
+      return super.explains(reference, candidate, step) && onlyDispatch(reference, candidate, step);
+    }
+  },
+  UNCACHED_PRIORITIES("", Trace.PRIORITIES_UNCACHED) {
+    @Override
+    boolean explains(Trace reference, Trace candidate, int step) {
+      return super.explains(reference, candidate, step) && onlyDispatch(reference, candidate, step);
+    }
+  },
   REPEAT_AFTER_EXPIRY("", Trace.SWEEP) {
     @Override
     boolean explains(Trace reference, Trace candidate, int step) {
@@ -52,6 +65,25 @@ enum IntendedDifference {
     return Stream.of(values())
         .filter(each -> each.explains(reference, candidate, step))
         .findFirst();
+  }
+
+  /**
+   * Whether the step differs only in which of a queue's messages were dispatched when. A browse or
+   * a drain must still have the same messages, whatever their order and delivery counts.
+   */
+  private static boolean onlyDispatch(Trace reference, Trace candidate, int step) {
+    return withoutDispatch(reference.at(step)).equals(withoutDispatch(candidate.at(step)));
+  }
+
+  private static List<String> withoutDispatch(List<String> observations) {
+    return observations.stream()
+        .filter(line -> !line.contains(" received queue://"))
+        .map(line ->
+            line.contains(" queue://")
+                ? line.replaceAll(" redelivered=\\d+|, redeliveryDelay=0", "")
+                : line)
+        .sorted(Comparator.comparing(line -> line.contains(" queue://") ? line : ""))
+        .toList();
   }
 
   /** A refusal must occur in the step that differs. A difference in stored state shows later. */

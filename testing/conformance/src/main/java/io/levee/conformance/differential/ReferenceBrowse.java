@@ -68,9 +68,17 @@ final class ReferenceBrowse {
     return shown;
   }
 
+  private static List<Message> stored(Queue queue) throws Exception {
+    List<Message> messages = new ArrayList<>();
+    for (String id : storedIds(queue)) {
+      messages.add(innermost(queue.getMessageStore()).getMessage(new MessageId(id)));
+    }
+    return messages;
+  }
+
   /** KahaDB's own ways to list a queue move its cursor. */
   @SuppressWarnings("unchecked") // the index is read by reflection
-  private static List<Message> stored(Queue queue) throws Exception {
+  static List<String> storedIds(Queue queue) throws Exception {
     MessageStore store = innermost(queue.getMessageStore());
     Class<?> type = KahaDBStore.KahaDBMessageStore.class;
     Map<?, ?> unwritten = (Map<?, ?>) read(type, "asyncTaskMap", store);
@@ -97,13 +105,9 @@ final class ReferenceBrowse {
       lock.unlock();
     }
     Object held = ((Map<?, ?>) read(type, "ackedAndPreparedMap", store)).get(queue.getName());
-    List<Message> messages = new ArrayList<>();
-    for (String id : ids.values()) {
-      if (!(held instanceof Set<?> recovered && recovered.contains(id))) {
-        messages.add(store.getMessage(new MessageId(id)));
-      }
-    }
-    return messages;
+    return ids.values().stream()
+        .filter(id -> !(held instanceof Set<?> recovered && recovered.contains(id)))
+        .toList();
   }
 
   private static List<Message> nonPersistent(Queue queue, PendingList pagedIn) {

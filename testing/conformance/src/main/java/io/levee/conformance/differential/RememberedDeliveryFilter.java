@@ -108,13 +108,27 @@ final class RememberedDeliveryFilter extends BrokerPluginSupport {
       count.now = Math.max(count.now, dispatch.getRedeliveryCounter());
       dispatch.setRedeliveryCounter(count.now);
       if (count.doubtful) {
-        dispatch.setMessage(message.copy());
+        dispatch.setMessage(wholeCopy(message));
         try {
           dispatch.getMessage().setProperty("redeliveryDelay", 0L);
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }
       }
+    }
+  }
+
+  /** A plain copy loses the property originalExpiration. */
+  static Message wholeCopy(Message message) {
+    try {
+      Object expired = message.getProperty(Message.ORIGINAL_EXPIRATION);
+      Message copy = message.copy();
+      if (expired != null) {
+        copy.setProperty(Message.ORIGINAL_EXPIRATION, expired);
+      }
+      return copy;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

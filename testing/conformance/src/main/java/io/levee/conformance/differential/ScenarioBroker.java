@@ -1,5 +1,6 @@
 package io.levee.conformance.differential;
 
+import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.conformance.differential.Scenario.Setting;
 import jakarta.jms.JMSException;
 import java.lang.reflect.Field;
@@ -139,6 +140,16 @@ final class ScenarioBroker {
       JobScheduler jobs = service.getJobSchedulerStore().getJobScheduler("JMS");
       long soon = System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1);
       Await.until(() -> jobs.getAllJobs(0, soon).isEmpty());
+      if (service.getPersistenceAdapter() instanceof LeveePersistenceAdapter) {
+        // One commit removes a job and stores its message, and the dispatch comes after that.
+        Object dispatcher = ReferenceKahaDb.read(jobs.getClass(), "dispatcher", jobs);
+        Thread thread = (Thread) ReferenceKahaDb.read(dispatcher.getClass(), "thread", dispatcher);
+        Await.until(() ->
+            Stream.of(thread.getStackTrace())
+                .anyMatch(frame ->
+                    frame.getClassName().endsWith(".EarliestDue")
+                        && frame.getMethodName().equals("await")));
+      }
     }
   }
 

@@ -31,6 +31,7 @@ interface StoreSetup {
     store.setEnableIndexDiskSyncs(false);
     store.setConcurrentStoreAndDispatchQueues(isConcurrent(settings));
     broker.setPersistenceAdapter(store);
+    ReferenceQueue.install(broker);
     addPlugin(broker, new PreparedReplayFilter());
     addPlugin(broker, new SeparateDeadLetterFilter());
     addPlugin(broker, new SeparateMoveFilter());

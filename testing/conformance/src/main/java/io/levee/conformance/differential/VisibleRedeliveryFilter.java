@@ -63,7 +63,7 @@ final class VisibleRedeliveryFilter extends BrokerPluginSupport {
     super.preProcessDispatch(dispatch);
     String mark = marks.get(dispatch.getConsumerId());
     if (mark != null && dispatch.getMessage() != null) {
-      Message copy = dispatch.getMessage().copy();
+      Message copy = RememberedDeliveryFilter.wholeCopy(dispatch.getMessage());
       copy.setMessageId(marked(copy.getMessageId(), mark));
       dispatch.setMessage(copy);
     }

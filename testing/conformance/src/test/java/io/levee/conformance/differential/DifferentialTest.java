@@ -27,7 +27,7 @@ class DifferentialTest {
   private static final List<Long> SEEDS =
       List.of(
           1L, 2L, 3L, 5L, 6L, 8L, 11L, 12L, 16L, 18L, 19L, 22L, 24L, 37L, 42L, 43L, 48L, 105L, 135L,
-          164L, 390L, 414L, 442L, 465L);
+          164L, 390L, 414L, 442L, 465L, 1013L);
 
   private static final List<Result> RESULTS = new ArrayList<>();
 

@@ -102,11 +102,30 @@ class FaultDetectionTest {
         .isEmpty();
   }
 
+  @Test
+  void fullMemoryExplainsAnotherOrderButNoLossOrDuplicate() {
+    Trace reference = drained(Trace.MEMORY_FULL, 1, 2);
+
+    assertThat(IntendedDifference.explaining(reference, drained("", 2, 1), 1))
+        .contains(IntendedDifference.DISPATCH_WITH_FULL_MEMORY);
+    assertThat(IntendedDifference.explaining(reference, drained("", 2), 1)).isEmpty();
+    assertThat(IntendedDifference.explaining(reference, drained("", 1, 2, 2), 1)).isEmpty();
+    assertThat(IntendedDifference.explaining(drained("", 1, 2), drained("", 2, 1), 1)).isEmpty();
+  }
+
+  private static Trace drained(String earlierNote, int... messages) {
+    return observed("drained queue://q.a #", earlierNote, messages);
+  }
+
   private static Trace received(String earlierNote, int... messages) {
+    return observed("client0 received topic://t.a #", earlierNote, messages);
+  }
+
+  private static Trace observed(String prefix, String earlierNote, int... messages) {
     Trace trace = noted(earlierNote);
     trace.beginStep();
     for (int message : messages) {
-      trace.observe("client0 received topic://t.a #" + message);
+      trace.observe(prefix + message);
     }
     return trace;
   }
