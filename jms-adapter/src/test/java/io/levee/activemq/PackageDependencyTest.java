@@ -110,7 +110,7 @@ final class PackageDependencyTest {
   void onlyOnePackageTakesTheLocksOfAQueue() {
     var ofAQueue =
         target(owner(equivalentTo(CursorMembers.class)))
-            .and(not(target(nameMatching("requireAll|shrink|pendingLock"))));
+            .and(not(target(nameMatching("shrink|pendingLock"))));
     noClasses()
         .that()
         .resideOutsideOfPackages(ROOT + ".queue", ROOT + ".host")

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 
 /**
  * One JMX operation on the messages that a queue has at its start. It visits them where they are:
- * paged in, in a VM or file cursor, or in the store. So it neither fills the memory nor dispatches.
+ * paged in, in the cursor, or only in the store. So it neither fills the memory nor dispatches.
  */
 final class QueueWalk {
 
@@ -116,7 +116,9 @@ final class QueueWalk {
     batches = new QueueBatch(queue, store, context, by, () -> {});
     long lastStored = store.info().map(DestinationInfo::lastSequence).orElse(0L);
     endOfSends = queue.nextSequence();
+    List<MessageReference> cached = queue.paged.cached(); // first, since they move on to the page
     visitPagedIn(queue.paged.all());
+    visitCached(cached);
     visitCursor();
     for (PriorityBand band : PriorityBand.SERVED) {
       visit(new LaneScan(store::page, band.lane(), 0), lastStored);
@@ -140,6 +142,17 @@ final class QueueWalk {
       }
     }
     dispatched += matches.apply().size();
+  }
+
+  private void visitCached(List<MessageReference> cached) throws Exception {
+    Matches matches = new Matches(Reach.WAITING);
+    for (MessageReference each : cached) {
+      if (done < max && isWanted(each.getMessage())) {
+        visited.add(each.getMessageId());
+        matches.add(each.getMessage());
+      }
+    }
+    matches.apply();
   }
 
   /** Works in rounds, because the matches in a temporary store need not fit into the heap. */

@@ -1,6 +1,5 @@
 package io.levee.activemq.host;
 
-import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
 import java.util.concurrent.locks.Lock;
@@ -20,7 +19,7 @@ import org.apache.activemq.broker.region.cursors.QueueDispatchPendingList;
  */
 public final class CursorMembers {
 
-  private static final MemberLookup LOOKUP = new MemberLookup();
+  static final MemberLookup LOOKUP = new MemberLookup();
 
   private static final VarHandle DISPATCH_LOCK =
       LOOKUP.field(Queue.class, "pagedInPendingDispatchLock", ReentrantReadWriteLock.class);
@@ -42,11 +41,6 @@ public final class CursorMembers {
       LOOKUP.field(PrefetchSubscription.class, "pendingLock", Object.class);
 
   private CursorMembers() {}
-
-  /** Throws unless the ActiveMQ on the class path has every member. */
-  static void requireAll() throws IOException {
-    LOOKUP.requireAll();
-  }
 
   /** Guards {@link #undispatched}. The queue takes it first. */
   public static Lock dispatchLock(Queue queue) {

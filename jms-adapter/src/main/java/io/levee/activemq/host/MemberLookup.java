@@ -57,8 +57,11 @@ final class MemberLookup {
     }
   }
 
-  /** Throws if any member was not found. */
-  void requireAll() throws IOException {
+  /** Throws if this lookup or one of {@code others} has not found a member. */
+  void requireAll(MemberLookup... others) throws IOException {
+    for (MemberLookup other : others) {
+      missing.putAll(other.missing);
+    }
     if (missing.isEmpty()) {
       return;
     }

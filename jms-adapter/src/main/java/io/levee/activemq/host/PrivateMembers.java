@@ -70,10 +70,8 @@ public final class PrivateMembers {
 
   /** Throws unless the ActiveMQ on the class path has every member. */
   public static void requireAll() throws IOException {
-    LOOKUP.requireAll();
-    CursorMembers.requireAll();
+    LOOKUP.requireAll(CursorMembers.LOOKUP, SelectorGuard.LOOKUP);
     BranchOwners.requireAll();
-    SelectorGuard.requireAll();
   }
 
   /** Sleeps for up to {@code millis}, and without a topic's lock if the thread has it. */

@@ -2,7 +2,6 @@ package io.levee.activemq.host;
 
 import io.levee.activemq.access.PlainLogger;
 import jakarta.jms.JMSException;
-import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.broker.region.AbstractSubscription;
@@ -21,7 +20,7 @@ import org.slf4j.Logger;
 public final class SelectorGuard implements BooleanExpression {
 
   private static final Logger LOG = PlainLogger.of(SelectorGuard.class);
-  private static final MemberLookup LOOKUP = new MemberLookup();
+  static final MemberLookup LOOKUP = new MemberLookup();
   private static final VarHandle EXPRESSION =
       LOOKUP.field(AbstractSubscription.class, "selectorExpression", BooleanExpression.class);
 
@@ -33,10 +32,6 @@ public final class SelectorGuard implements BooleanExpression {
   public SelectorGuard(BooleanExpression selector, String text, String owner) {
     this.selector = selector;
     this.description = "\"" + text + "\" of " + owner;
-  }
-
-  static void requireAll() throws IOException {
-    LOOKUP.requireAll();
   }
 
   /**

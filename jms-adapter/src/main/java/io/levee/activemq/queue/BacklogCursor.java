@@ -26,12 +26,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.broker.region.cursors.AbstractPendingMessageCursor;
-import org.apache.activemq.broker.region.cursors.FilePendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.OrderedPendingList;
 import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
@@ -47,9 +44,11 @@ import org.slf4j.Logger;
  * The messages of a queue that are not paged in, in place of ActiveMQ's store cursor. A persistent
  * one is either in the cache or one of the {@link UnreadMessages}. The cache has the oldest, or
  * during a {@link Lookahead} the newest. Guarded by the queue's cursor lock.
+ *
+ * <p>Of its superclass it uses the duplicate audit and the part for non-persistent messages.
  */
-final class BacklogCursor extends AbstractPendingMessageCursor
-    implements MessageRecoveryListener, Pager {
+@SuppressWarnings("UnsynchronizedOverridesSynchronized") // the cursor lock guards it instead
+final class BacklogCursor extends StoreQueueCursor implements MessageRecoveryListener, Pager {
 
   private static final Logger LOG = PlainLogger.of(BacklogCursor.class);
 
@@ -67,7 +66,6 @@ final class BacklogCursor extends AbstractPendingMessageCursor
   /** The redelivery counters of unread messages, where the stored ones are too low. */
   private final Map<Position, Integer> redeliveries = new ConcurrentHashMap<>();
 
-  private PendingMessageCursor nonPersistent;
   private Iterator<MessageReference> cached = Collections.emptyIterator();
   private boolean servesNonPersistent;
   private BooleanSupplier mayReadOn;
@@ -77,7 +75,7 @@ final class BacklogCursor extends AbstractPendingMessageCursor
   private volatile boolean searchIsAtEnd;
 
   private BacklogCursor(Queue queue, QueueStoreAdapter store) {
-    super(queue.isPrioritizedMessages());
+    super(queue.createConnectionContext().getBroker(), queue);
     this.queue = queue;
     this.paged = new PagedMessages(queue);
     this.store = store;
@@ -93,7 +91,7 @@ final class BacklogCursor extends AbstractPendingMessageCursor
   static void install(Queue queue, QueueStoreAdapter store) {
     if (queue.getMessages() instanceof StoreQueueCursor configured) {
       BacklogCursor own = new BacklogCursor(queue, store);
-      own.nonPersistent = configured.getNonPersistent();
+      own.setNonPersistent(configured.getNonPersistent());
       queue.setMessages(own);
     } else if (queue.getMessages() != null
         && queue.getMessages().isRecoveryRequired()
@@ -120,36 +118,27 @@ final class BacklogCursor extends AbstractPendingMessageCursor
 
   @Override
   public synchronized void start() throws Exception {
-    if (started) {
-      return;
+    if (!started) {
+      super.start();
+      store.startWithBacklog();
     }
-    super.start();
-    if (nonPersistent == null) {
-      Broker broker = queue.createConnectionContext().getBroker();
-      nonPersistent = new FilePendingMessageCursor(broker, queue.getName(), prioritizedMessages);
-      nonPersistent.setSystemUsage(systemUsage);
-    }
-    nonPersistent.start();
-    store.startWithBacklog();
   }
 
   @Override
-  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // the cursor's lock comes first
   public void stop() throws Exception {
-    if (isStarted()) {
-      super.stop();
-      nonPersistent.destroy();
-      PagedMessages.under(
-          paged.cursorLock,
-          () -> {
-            cache.forEach(MessageReference::decrementReferenceCount);
-            cache.clear();
-          });
-    }
+    super.stop();
+    PagedMessages.under(
+        paged.cursorLock,
+        () -> {
+          cache.forEach(MessageReference::decrementReferenceCount);
+          cache.clear();
+        });
   }
 
-  PendingMessageCursor nonPersistent() {
-    return nonPersistent;
+  /** ActiveMQ's own part for them stays idle, since it would read messages that are not unread. */
+  @Override
+  public PendingMessageCursor getPersistent() {
+    return this;
   }
 
   // Adding messages.
@@ -158,7 +147,7 @@ final class BacklogCursor extends AbstractPendingMessageCursor
   @Override
   public boolean tryAddMessageLast(MessageReference node, long maxWait) throws Exception {
     if (!node.isPersistent()) {
-      return !started || nonPersistent.tryAddMessageLast(node, maxWait);
+      return !started || getNonPersistent().tryAddMessageLast(node, maxWait);
     }
     Message message = node.getMessage();
     boolean isNew = recordUniqueId(message.getMessageId());
@@ -191,9 +180,8 @@ final class BacklogCursor extends AbstractPendingMessageCursor
 
   /** While this is true, the queue may dispatch a message before it is stored. */
   @Override
-  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // it reads no state of the superclass
   public boolean isCacheEnabled() {
-    return mayCache() && (nonPersistent == null || nonPersistent.isCacheEnabled());
+    return mayCache() && (getNonPersistent() == null || getNonPersistent().isCacheEnabled());
   }
 
   /** Makes a message unread that has left the memory. */
@@ -385,7 +373,7 @@ final class BacklogCursor extends AbstractPendingMessageCursor
 
   @Override
   public void reset() {
-    nonPersistent.reset();
+    getNonPersistent().reset();
     // A LeveeQueue decides itself how much to read.
     if (!(queue instanceof LeveeQueue) && (hasSpace() || holdsNothing())) {
       try {
@@ -402,7 +390,7 @@ final class BacklogCursor extends AbstractPendingMessageCursor
 
   @Override
   public boolean hasNext() {
-    boolean unstored = nonPersistent.hasNext();
+    boolean unstored = getNonPersistent().hasNext();
     servesNonPersistent = unstored == cached.hasNext() ? servesNonPersistent : unstored;
     return unstored || cached.hasNext();
   }
@@ -410,7 +398,7 @@ final class BacklogCursor extends AbstractPendingMessageCursor
   @Override
   public MessageReference next() {
     if (servesNonPersistent) {
-      return nonPersistent.next();
+      return getNonPersistent().next();
     }
     last = cached.next();
     last.incrementReferenceCount();
@@ -420,7 +408,7 @@ final class BacklogCursor extends AbstractPendingMessageCursor
   @Override
   public void remove() {
     if (servesNonPersistent) {
-      nonPersistent.remove();
+      getNonPersistent().remove();
     } else {
       cached.remove();
       last.decrementReferenceCount();
@@ -430,8 +418,8 @@ final class BacklogCursor extends AbstractPendingMessageCursor
   /** A cursor would keep its last message on the heap, where the broker no longer counts it. */
   @Override
   public void release() {
-    nonPersistent.release();
-    PrivateMembers.forgetLast(nonPersistent, _ -> true);
+    getNonPersistent().release();
+    PrivateMembers.forgetLast(getNonPersistent(), _ -> true);
     cached = Collections.emptyIterator();
     last = null;
   }
@@ -453,6 +441,11 @@ final class BacklogCursor extends AbstractPendingMessageCursor
     return memoryUsageHighWaterMark <= MemoryBudget.MARK;
   }
 
+  /** Without a budget, nothing else keeps a consumer from taking more than the memory holds. */
+  boolean maySearchOn() {
+    return isBudgeted() || hasSpace() || holdsNothing();
+  }
+
   boolean isTight() {
     return budget.isTight(usage(), memoryUsageHighWaterMark);
   }
@@ -469,34 +462,21 @@ final class BacklogCursor extends AbstractPendingMessageCursor
   @Override
   public int size() {
     int least = queue instanceof LeveeQueue || unread.isEmpty() ? 0 : 1;
-    long others = cache.size() + (started ? nonPersistent.size() : 0L);
+    long others = cache.size() + (started ? getNonPersistent().size() : 0L);
     return QueueStoreAdapter.asInt(others + Math.max(least, unread.size()));
   }
 
   @Override
   public boolean isEmpty() {
-    return !hasStored() && (!started || nonPersistent.isEmpty());
+    return !hasStored() && (!started || getNonPersistent().isEmpty());
   }
 
   @Override
   public long messageSize() {
     try {
-      return store.getMessageSize() + (started ? nonPersistent.messageSize() : 0);
+      return store.getMessageSize() + (started ? getNonPersistent().messageSize() : 0);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  @Override
-  public boolean isRecoveryRequired() {
-    return false;
-  }
-
-  @Override
-  public void setMemoryUsageHighWaterMark(int percent) {
-    super.setMemoryUsageHighWaterMark(percent);
-    if (nonPersistent != null) {
-      nonPersistent.setMemoryUsageHighWaterMark(percent);
     }
   }
 

@@ -7,6 +7,7 @@ import io.levee.activemq.host.SelectorGuard;
 import io.levee.activemq.limit.MemoryBudget;
 import io.levee.activemq.limit.Throttle;
 import io.levee.activemq.transaction.PreparedBranches;
+import io.levee.store.PlainText;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
@@ -250,12 +251,20 @@ public abstract class LeveeQueue extends Queue {
     boolean tight = backlog != null && backlog.isTight();
     int count = tight || isLazyDispatch() ? (int) Math.min(pageSize, room()) : pageSize;
     if (backlog != null && count > 0 && !backlog.isSearching()) {
-      if (!tight) {
+      if (backlog.isBudgeted() && !tight) {
         backlog.read(count, () -> !backlog.isTight());
-      } else if (dispatchPendingList.isEmpty() && (isBudgeted() || hasIdleConsumer())) {
+      } else if (backlog.isBudgeted() && dispatchPendingList.isEmpty()) {
         backlog.readStep(count);
-      } else if (!canSearch() && backlog.hasSpace()) { // these consumers see only the page
-        backlog.read(count, backlog::hasSpace);
+      } else if (backlog.hasSpace() && !(backlog.isBudgeted() && canSearch())) {
+        backlog.read(count, backlog::hasSpace); // as ActiveMQ does
+      } else if (!backlog.isBudgeted()
+          && !backlog.hasCached()
+          && !backlog.isEmpty()
+          && isFlowControlLogRequired()) {
+        getLog()
+            .warn(
+                "{}: cursor blocked, because the memory is full. Lower its cursorMemoryHighWaterMark to 70, so that waiting messages can leave the heap.",
+                PlainText.of(destination.toString()));
       }
     }
     fill(count, expired);

@@ -4,6 +4,7 @@ import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.store.Position;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -189,9 +190,16 @@ public final class PagedMessages implements QueueStoreAdapter.Reader {
         });
   }
 
+  /** The persistent messages that the cursor has in memory, unless it is a VM or file cursor. */
+  public List<MessageReference> cached() {
+    List<MessageReference> cached = new ArrayList<>();
+    under(cursorLock, () -> backlog().ifPresent(backlog -> cached.addAll(backlog.cached())));
+    return cached;
+  }
+
   /** The part of the cursor that has the non-persistent messages. */
   public PendingMessageCursor unstoredPart() {
-    return backlog().map(BacklogCursor::nonPersistent).orElse(queue.getMessages());
+    return backlog().map(BacklogCursor::getNonPersistent).orElse(queue.getMessages());
   }
 
   /** Is empty for a VM or file cursor, which keeps every message. */

@@ -231,14 +231,14 @@ final class Pass {
     List<Message> taken = new ArrayList<>(1);
     if (queue.paged.get(read.getMessageId()) != null) { // its earlier copy is just being removed
       queue.retry.request();
-    } else if (mayDispatch) {
+    } else if (mayDispatch && backlog.maySearchOn()) {
       queue.paged.locked(
           () -> backlog.takeUnread(stored, headersOnly ? null : read).ifPresent(taken::add));
     }
     for (Message message : taken) {
       dispatch(message, consumer.orElseThrow(), demand);
     }
-    return !unread.contains(stored.position()); // or else the memory ceiling wakes the queue
+    return !unread.contains(stored.position()); // or else freed memory wakes the queue
   }
 
   /** The cache has the newest messages, some of which may not be stored yet. */

@@ -111,7 +111,7 @@ final class PrivateMembersTest {
   @Test
   void theStartNamesTheVersionAndEveryMissingMemberAndWritesNothing() throws Exception {
     Class<?> type =
-        new OtherActiveMq("pendingSends", "doPendingCursorAdditions", "messageContext")
+        new OtherActiveMq("pagedInMessagesLock", "doPendingCursorAdditions", "messageContext")
             .loadClass(LeveePersistenceAdapter.class.getName());
     Object adapter = type.getConstructor().newInstance();
     type.getMethod("setDirectory", File.class).invoke(adapter, directory.toFile());
@@ -121,7 +121,7 @@ final class PrivateMembersTest {
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("ActiveMQ 7.0.0 is not supported")
         .hasMessageContainingAll(
-            "Queue.pendingSends",
+            "Queue.pagedInMessagesLock",
             "Queue.doPendingCursorAdditions()",
             "Queue$CursorAddSync.messageContext",
             "Install a tested ActiveMQ Classic (5.19.7, 6.1.8")
@@ -131,8 +131,7 @@ final class PrivateMembersTest {
 
   @Test
   void theStartWithQuotasNamesEveryMissingCaller() throws Exception {
-    ClassLoader loader =
-        new OtherActiveMq("iterate", "moveMessageTo", "scheduledJob", "checkUsage");
+    ClassLoader loader = new OtherActiveMq("iterate", "moveMessageTo", "scheduledJob");
     Class<?> quotaType = loader.loadClass(StoreQuota.class.getName());
     Object quota = quotaType.getConstructor().newInstance();
     quotaType.getMethod("setQueue", String.class).invoke(quota, ">");
@@ -150,8 +149,7 @@ final class PrivateMembersTest {
             "Queue.iterate()",
             "Topic.iterate()",
             "Queue.moveMessageTo()",
-            "SchedulerBroker.scheduledJob()",
-            "Queue.checkUsage()");
+            "SchedulerBroker.scheduledJob()");
     assertThat(directory).isEmptyDirectory();
   }
 

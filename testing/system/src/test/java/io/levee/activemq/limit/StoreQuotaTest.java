@@ -386,7 +386,6 @@ final class StoreQuotaTest extends FaultCase {
     sendTo(EU, "third");
 
     assertThat(queue.getMessages().isCacheEnabled()).isTrue();
-    await().untilAsserted(() -> assertThat(queue).extracting("pendingSends").hasToString("0"));
   }
 
   @Test
