@@ -73,7 +73,7 @@ final class BrowseScan {
     this.store = queue.stored;
     broker = queue.createConnectionContext().getBroker().getBrokerService();
     long limit = broker.getSystemUsage().getMemoryUsage().getLimit();
-    maxBytes = Math.min(limit > 0 ? limit : Long.MAX_VALUE, Runtime.getRuntime().maxMemory() / 16);
+    maxBytes = Math.min(limit > 0 ? limit : Long.MAX_VALUE, Runtime.getRuntime().maxMemory() / 8);
     Optional<DestinationInfo> found = store.info(); // which waits, so that the pages need not
     lastStored = found.map(DestinationInfo::lastSequence).orElse(0L);
     endOfSends = queue.nextSequence();
