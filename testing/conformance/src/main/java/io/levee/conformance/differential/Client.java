@@ -215,10 +215,21 @@ final class Client {
       if (outcome != Outcome.ROLLBACK
           && (spec.mode() == AckMode.XA || spec.mode() == AckMode.TRANSACTED)) {
         history.committed();
+        if (endsAtSecondCopy()) {
+          trace.note(Trace.RANGE_TO_SECOND_COPY);
+        }
       }
     } finally {
       unacknowledged.clear();
     }
+  }
+
+  private boolean endsAtSecondCopy() throws JMSException {
+    List<String> ids = new ArrayList<>();
+    for (Message message : unacknowledged) {
+      ids.add(message.getJMSMessageID());
+    }
+    return !ids.isEmpty() && ids.indexOf(ids.getLast()) < ids.size() - 1;
   }
 
   private void finish(Outcome outcome, List<Message> received) throws JMSException, XAException {
@@ -327,8 +338,8 @@ final class Client {
       if (reconnected && !sent && !hasReceived) {
         trace.note(Trace.EMPTY_AFTER_RECONNECT);
       }
-      if (hasReceived && prepared.containsValue(true)) {
-        trace.note(Trace.OVERLAP);
+      if (prepared.containsValue(true)) {
+        trace.note(hasReceived ? Trace.OVERLAP : Trace.HOLDS);
       }
       received = hasReceived;
       sent = false;

@@ -19,6 +19,8 @@ final class Trace {
   static final String OVERLAP = "acknowledgements overlap with a prepared branch";
   static final String STALE_REPLAY = "an ended branch is replayed";
   static final String RANGE_AFTER_RECONNECT = "commit of a range that spans a reconnect";
+  static final String RANGE_TO_SECOND_COPY = "commit of a range that ends at a repeated id";
+  static final String HOLDS = "a prepared branch of the connection holds messages";
   static final String IN_DOUBT = "a branch is in doubt";
   static final String EMPTY_AFTER_RECONNECT = "empty transaction after a reconnect";
   static final String SENT_BEFORE_RECONNECT = "the sends of a transaction were replayed";
