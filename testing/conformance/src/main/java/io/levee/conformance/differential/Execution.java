@@ -61,7 +61,7 @@ final class Execution {
     for (Queue queue : broker.destinations(Queue.class)) {
       PendingMessageCursor cursor = queue.getMessages();
       if (queue instanceof ReferenceQueue && cursor.size() > 0) {
-        if (!cursor.hasSpace() && !queue.getConsumers().isEmpty()) {
+        if (!cursor.hasSpace()) {
           trace.note(Trace.MEMORY_FULL);
         }
         if (queue.isPrioritizedMessages()

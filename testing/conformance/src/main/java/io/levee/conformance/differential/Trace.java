@@ -26,7 +26,7 @@ final class Trace {
   static final String SENT_BEFORE_RECONNECT = "the sends of a transaction were replayed";
   static final String RECEIVED_BEFORE_RECONNECT = "unacknowledged messages at a reconnect";
   static final String STALE_DISCARD = "a discarded range matched only in part";
-  static final String MEMORY_FULL = "a queue with consumers has filled its memory";
+  static final String MEMORY_FULL = "the backlog of a queue has filled its memory";
   static final String PRIORITIES_UNCACHED = "a prioritized queue has outgrown its cache";
   static final String SWEEP = "an expiry sweep";
 
