@@ -406,15 +406,20 @@ final class DeliveryLedger {
    */
   private void prune(MessageStore store) {
     prune(store, histories, false);
-    if (size() > pruneAt) {
+    if (isTooLarge()) {
       prune(store, inFlight, false);
     }
-    if (size() > pruneAt) {
+    if (isTooLarge()) {
       prune(store, inFlight, true);
       prune(store, histories, true);
       pruneAt = Integer.MAX_VALUE;
     }
     pruneAt = Math.clamp(pruneAt, PRUNE_SIZE, 2 * size() + PRUNE_SIZE);
+  }
+
+  /** Consumers that take turns leave gaps until each has reported, which their block covers. */
+  private boolean isTooLarge() {
+    return size() > pruneAt && afterCrash().size() > pruneAt;
   }
 
   private int size() {
