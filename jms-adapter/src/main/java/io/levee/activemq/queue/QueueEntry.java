@@ -250,12 +250,12 @@ final class QueueEntry implements QueueMessageReference {
     this.acked = acked;
   }
 
-  @Override
+  @SuppressWarnings("MissingOverride") // ActiveMQ 6.1 lacks it
   public synchronized boolean isDelivered() {
     return delivered;
   }
 
-  @Override
+  @SuppressWarnings("MissingOverride") // ActiveMQ 6.1 lacks it
   public synchronized void setDelivered(boolean delivered) {
     this.delivered = delivered;
   }
