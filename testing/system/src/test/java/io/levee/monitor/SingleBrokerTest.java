@@ -142,7 +142,7 @@ final class SingleBrokerTest {
     broker.start();
     Destination orders = broker.getDestination(new ActiveMQQueue("orders"));
 
-    assertThat(orders.browse()).isEmpty();
+    assertThatThrownBy(orders::browse).hasMessageContainingAll("incomplete", "is paused");
 
     List<String> paused =
         List.of("levee_paused{address=\"queue://orders\"} 1.0", "levee_paused_destinations 1.0");
