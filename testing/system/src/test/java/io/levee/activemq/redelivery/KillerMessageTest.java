@@ -5,6 +5,7 @@ import static io.levee.Jms.nextText;
 import static io.levee.Jms.receiveMessages;
 import static io.levee.Jms.textsOf;
 import static io.levee.activemq.FailoverCase.DEAD_LETTERS;
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
@@ -15,12 +16,16 @@ import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.system.TestBroker;
 import io.levee.testkit.process.Relay;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +63,7 @@ final class KillerMessageTest {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("work");
   private static final ActiveMQQueue SEEN = new ActiveMQQueue("seen");
+  private static final ActiveMQQueue START = new ActiveMQQueue("start");
   private static final ActiveMQTopic TOPIC = new ActiveMQTopic("news");
   private static final String KILLER = "killer";
   private static final List<String> WORK = List.of("a", "b", KILLER, "c", "d", "e", "f");
@@ -400,24 +406,30 @@ final class KillerMessageTest {
     assertOnlyKillerIsDead();
   }
 
-  /** Reports each message, and hangs at the killer until the test kills the process. */
+  /**
+   * Once the test has named a file and left, writes each message there, and dies at the killer. A
+   * kill from outside could come after the trial's end, and would then not be blamed on it.
+   */
   private static void consumeEmbedded(BrokerService service) {
     service.setBrokerName("embedded");
     Runnable consumer =
         () -> {
           try {
             Connection client = Jms.started("vm://embedded?create=false&waitForStart=60000");
-            Session reports = client.createSession();
+            Path report = Path.of(nextText(client.createSession().createConsumer(START)));
+            Files.writeString(report, "", APPEND);
+            until(() -> service.getBroker().getClients().length == 1);
             Session session = client.createSession(Session.CLIENT_ACKNOWLEDGE);
             MessageConsumer work = session.createConsumer(QUEUE);
             for (Message message; (message = work.receive()) != null; message.acknowledge()) {
               String text = message.getBody(String.class);
-              Jms.send(reports, SEEN, text + message.getIntProperty("JMSXDeliveryCount"));
+              int count = message.getIntProperty("JMSXDeliveryCount");
+              Files.writeString(report, text + count + "\n", APPEND);
               if (text.equals(KILLER)) {
-                return;
+                Runtime.getRuntime().halt(1);
               }
             }
-          } catch (JMSException e) {
+          } catch (JMSException | IOException e) {
             throw new IllegalStateException(e);
           }
         };
@@ -425,20 +437,26 @@ final class KillerMessageTest {
   }
 
   @Test
-  void aMessageThatKillsAnEmbeddedBrokerIsDeadLettered() throws Exception {
+  void aMessageThatKillsAnEmbeddedBrokerIsDeadLettered(@TempDir Path reports) throws Exception {
     broker.start();
     send(QUEUE, List.of(KILLER, "a"));
     broker.stop();
     broker.with(KillerMessageTest::consumeEmbedded).withLevee(it -> it.setMaxCrashes(5)).forked();
-    List<String> seen = new ArrayList<>();
-    for (int start = 0; start < 6; start++) {
+    Path report = Files.createFile(reports.resolve("seen"));
+    for (int start = 1; start <= 6; start++) {
       broker.kill();
       broker.start();
-      try (Connection client = connect("jms.sendAcksAsync=false")) {
-        seen.add(nextText(client.createSession().createConsumer(SEEN)));
+      try (Connection client = connect("jms.alwaysSyncSend=true")) {
+        Session session = client.createSession();
+        MessageProducer producer = session.createProducer(START);
+        producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+        producer.send(session.createTextMessage(report.toString()));
       }
+      int starts = start;
+      until(() -> Files.readAllLines(report).size() >= starts);
     }
 
+    List<String> seen = Files.readAllLines(report);
     assertThat(seen).containsExactly("killer1", "killer2", "killer3", "killer4", "killer5", "a2");
     assertThat(deadKiller()).contains("died 5 times");
   }
