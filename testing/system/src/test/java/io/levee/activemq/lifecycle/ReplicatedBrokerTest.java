@@ -327,7 +327,8 @@ final class ReplicatedBrokerTest {
     Logged log = Logged.fromNowOn();
     node.start();
 
-    assertThat(node.service().getDestination(new ActiveMQQueue("orders")).browse()).isEmpty();
+    assertThatThrownBy(node.service().getDestination(new ActiveMQQueue("orders"))::browse)
+        .hasMessageContainingAll("incomplete", "is paused");
     assertThat(node.adapter().pausedDestinations()).contains(Set.of("queue://orders"));
     Clients.send(node.url(), "other", "served");
     assertThat(drain(node.url(), "other")).containsExactly("served");
