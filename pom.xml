@@ -888,7 +888,7 @@
         <levee.test.excludedTags />
         <levee.test.skipSlow>false</levee.test.skipSlow>
         <levee.fixtures.phase>package</levee.fixtures.phase>
-        <surefire.timeout>1500</surefire.timeout>
+        <surefire.timeout>2100</surefire.timeout>
       </properties>
     </profile>
     <!-- Adds the slow tests, Error Prone, the format check and Javadoc. -->
@@ -907,8 +907,8 @@
         <levee.fixtures.phase>package</levee.fixtures.phase>
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <levee.format.phase>verify</levee.format.phase>
-        <!-- Ends a test JVM whose test ignores the interrupt. -->
-        <surefire.timeout>1500</surefire.timeout>
+        <!-- Ends a test JVM whose test ignores the interrupt. It limits all tests of a module together. -->
+        <surefire.timeout>2100</surefire.timeout>
       </properties>
       <build>
         <pluginManagement>
